@@ -34,9 +34,12 @@
   <modules>
     <module>packaging/bom</module>
     <module>testing/testkit</module>
-    <module>wire</module>
+    <module>common/wire</module>
+    <module>common/formats</module>
+    <module>common/runtime</module>
     <module>raft</module>
     <module>kvstore</module>
+    <module>testing/failpoints</module>
     <module>server</module>
     <module>testing/testservers</module>
     <module>client</module>
@@ -47,10 +50,11 @@
     <module>agent</module>
     <module>packaging/test-server</module>
     <module>integrations/shedlock</module>
-    <module>spring</module>
+    <module>integrations/spring</module>
     <module>packaging/spring-boot3</module>
     <module>testing/console-tests</module>
     <module>samples</module>
+    <module>recovery</module>
     <module>cli</module>
     <module>testing/benchmarks</module>
   </modules>
@@ -66,6 +70,12 @@
 
     <!-- The name on the module path. Each library sets its own; the programs are not meant for it. -->
     <module.name>dev.pharos.program</module.name>
+
+    <!-- A module that the scripts in bin can start sets these three. Its jar then goes into a directory "lib" together
+         with its libraries, which the manifest lists. -->
+    <is.program>false</is.program>
+    <jar.directory>${project.build.directory}</jar.directory>
+    <copy.libraries>none</copy.libraries>
 
     <!-- Options of the compiler checks. Modules with generated sources and profiles can relax them. -->
     <lint>all,-processing</lint>
@@ -148,6 +158,26 @@
       <dependency>
         <groupId>dev.pharos</groupId>
         <artifactId>pharos-wire</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pharos</groupId>
+        <artifactId>pharos-formats</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pharos</groupId>
+        <artifactId>pharos-runtime</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pharos</groupId>
+        <artifactId>pharos-failpoints</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pharos</groupId>
+        <artifactId>pharos-recovery</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -348,6 +378,29 @@
     </dependencies>
   </dependencyManagement>
 
+  <dependencies>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+    <!-- For @GuardedBy, which only the compiler reads. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
   <build>
     <pluginManagement>
       <plugins>
@@ -394,7 +447,12 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.0</version>
           <configuration>
+            <outputDirectory>${jar.directory}</outputDirectory>
             <archive>
+              <manifest>
+                <addClasspath>${is.program}</addClasspath>
+                <useUniqueVersions>false</useUniqueVersions>
+              </manifest>
               <manifestEntries>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
               </manifestEntries>
@@ -470,6 +528,24 @@
     </pluginManagement>
 
     <plugins>
+      <!-- The libraries are copied before our own jar is created, so that an interrupted build never looks complete. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>program-libraries</id>
+            <phase>${copy.libraries}</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputDirectory>${jar.directory}</outputDirectory>
+              <overWriteSnapshots>true</overWriteSnapshots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>

@@ -15,7 +15,17 @@
   <name>Pharos Agent</name>
   <description>A process for each machine: an etcd endpoint, DNS for services, and registration for other programs.</description>
 
+  <properties>
+    <is.program>true</is.program>
+    <jar.directory>${project.build.directory}/agent/lib</jar.directory>
+    <copy.libraries>prepare-package</copy.libraries>
+  </properties>
+
   <dependencies>
+    <dependency>
+      <groupId>dev.pharos</groupId>
+      <artifactId>pharos-runtime</artifactId>
+    </dependency>
     <dependency>
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-discovery-client</artifactId>
@@ -69,10 +79,6 @@
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
 
     <dependency>
       <groupId>dev.pharos</groupId>
@@ -90,18 +96,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -117,37 +113,6 @@
             <element>${project.basedir}/../client/target/test-classes</element>
           </additionalClasspathElements>
         </configuration>
-      </plugin>
-      <!-- The folder that bin/pharos agent starts from. The manifest of our jar lists the others. -->
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${project.build.directory}/agent/lib</outputDirectory>
-          <archive>
-            <manifest>
-              <addClasspath>true</addClasspath>
-              <useUniqueVersions>false</useUniqueVersions>
-            </manifest>
-          </archive>
-        </configuration>
-      </plugin>
-      <!-- Copied before our own jar is created, so that an interrupted build never looks complete. -->
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>libraries</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/agent/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

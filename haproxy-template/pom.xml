@@ -15,7 +15,17 @@
   <name>Pharos HAProxy Template</name>
   <description>HAProxy that follows the registry and is never broken by it.</description>
 
+  <properties>
+    <is.program>true</is.program>
+    <jar.directory>${project.build.directory}/haproxy-template/lib</jar.directory>
+    <copy.libraries>prepare-package</copy.libraries>
+  </properties>
+
   <dependencies>
+    <dependency>
+      <groupId>dev.pharos</groupId>
+      <artifactId>pharos-runtime</artifactId>
+    </dependency>
     <dependency>
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-discovery-client</artifactId>
@@ -46,10 +56,6 @@
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
 
     <dependency>
       <groupId>dev.pharos</groupId>
@@ -71,51 +77,5 @@
       <artifactId>pharos-agent</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <!-- The folder that bin/haproxy-template starts from. The manifest of our jar lists the others. -->
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${project.build.directory}/haproxy-template/lib</outputDirectory>
-          <archive>
-            <manifest>
-              <addClasspath>true</addClasspath>
-              <useUniqueVersions>false</useUniqueVersions>
-            </manifest>
-          </archive>
-        </configuration>
-      </plugin>
-      <!-- Copied before our own jar is created, so that an interrupted build never looks complete. -->
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>libraries</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/haproxy-template/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -22,11 +22,15 @@
   <dependencies>
     <dependency>
       <groupId>dev.pharos</groupId>
-      <artifactId>pharos-raft</artifactId>
+      <artifactId>pharos-formats</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.pharos</groupId>
-      <artifactId>pharos-wire</artifactId>
+      <artifactId>pharos-runtime</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pharos</groupId>
+      <artifactId>pharos-raft</artifactId>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>
@@ -44,24 +48,10 @@
       <groupId>at.favre.lib</groupId>
       <artifactId>bcrypt</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
 
     <dependency>
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -24,6 +24,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.pharos</groupId>
+      <artifactId>pharos-formats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pharos</groupId>
       <artifactId>pharos-client</artifactId>
     </dependency>
     <dependency>
@@ -33,14 +37,6 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
     </dependency>
 
     <dependency>
@@ -59,13 +55,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
+      <groupId>dev.pharos</groupId>
+      <artifactId>pharos-failpoints</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -21,6 +21,9 @@
     <test.forks>1</test.forks>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <is.program>true</is.program>
+    <jar.directory>${project.build.directory}/samples/lib</jar.directory>
+    <copy.libraries>prepare-package</copy.libraries>
   </properties>
 
   <dependencies>
@@ -52,60 +55,19 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
 
     <dependency>
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- The folder that samples/run and bin/pharos demo start from. The manifest of our jar lists the
-           others. -->
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${project.build.directory}/samples/lib</outputDirectory>
-          <archive>
-            <manifest>
-              <addClasspath>true</addClasspath>
-              <useUniqueVersions>false</useUniqueVersions>
-            </manifest>
-          </archive>
-        </configuration>
-      </plugin>
-      <!-- Copied before our own jar is created, so that an interrupted build never looks complete. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <execution>
-            <id>libraries</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/samples/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
-            </configuration>
-          </execution>
           <!-- Unpacked once during the build. Otherwise, each member of the demo would unpack them. -->
           <execution>
             <id>natives</id>

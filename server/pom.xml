@@ -19,9 +19,19 @@
     <module.name>dev.pharos.server</module.name>
     <!-- All later modules wait for these tests, and many of them wait for processes. -->
     <test.forks>3</test.forks>
+    <is.program>true</is.program>
+    <jar.directory>${project.build.directory}/pharos/lib</jar.directory>
+    <copy.libraries>prepare-package</copy.libraries>
   </properties>
 
   <dependencies>
+    <!-- For the flag enable-failpoints in a source tree. It is optional, so no package contains it. -->
+    <dependency>
+      <groupId>dev.pharos</groupId>
+      <artifactId>pharos-failpoints</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-kvstore</artifactId>
@@ -94,10 +104,6 @@
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
 
     <dependency>
       <groupId>dev.pharos</groupId>
@@ -116,50 +122,13 @@
       <artifactId>jetcd-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- The folder that bin/pharos starts from. The manifest of our jar lists the others. -->
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${project.build.directory}/pharos/lib</outputDirectory>
-          <archive>
-            <manifest>
-              <addClasspath>true</addClasspath>
-              <useUniqueVersions>false</useUniqueVersions>
-              <mainClass>dev.pharos.server.ServerMain</mainClass>
-            </manifest>
-          </archive>
-        </configuration>
-      </plugin>
-      <!-- Copied before our own jar is created, so that an interrupted build never looks complete. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <execution>
-            <id>libraries</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/pharos/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
-            </configuration>
-          </execution>
           <!-- Unpacked once during the build. Otherwise, each start would unpack them. -->
           <execution>
             <id>natives</id>

@@ -44,6 +44,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pharos</groupId>
+        <artifactId>pharos-formats</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pharos</groupId>
         <artifactId>pharos-client</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -40,24 +40,10 @@
       <artifactId>protobuf-java</artifactId>
       <version>${protobuf.client.version}</version>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
 
     <dependency>
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-testservers</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -145,7 +131,7 @@
                     <exclude>META-INF/services/reactor.*</exclude>
                     <!-- Versions for the check of the classpath, which is not needed here: shaded libraries can't
                          conflict with others. -->
-                    <exclude>dev/pharos/client/internal/classpath/built-with.properties</exclude>
+                    <exclude>dev/pharos/client/internal/built-with.properties</exclude>
                   </excludes>
                 </filter>
                 <filter>

@@ -62,10 +62,6 @@
       <artifactId>guava</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-    <dependency>
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-test-server</artifactId>
       <optional>true</optional>
@@ -118,7 +114,7 @@
             <configuration>
               <target>
                 <sync todir="${sources}">
-                  <fileset dir="${project.basedir}/../../spring/src/main" />
+                  <fileset dir="${project.basedir}/../../integrations/spring/src/main" />
                 </sync>
                 <replace dir="${sources}" encoding="UTF-8">
                   <replacefilter token="boot.bootstrap." value="boot." />

@@ -1,12 +1,12 @@
 package dev.pharos.agent;
 
 import dev.pharos.agent.dns.DnsRecords;
-import dev.pharos.agent.listen.TcpGateway;
+import dev.pharos.agent.etcd.TcpGateway;
 import dev.pharos.client.ConnectionFlags;
-import dev.pharos.client.internal.program.ConnectionMixin;
 import dev.pharos.client.model.Endpoint;
-import dev.pharos.wire.internal.dns.SrvRecord;
-import dev.pharos.wire.internal.text.GoDuration;
+import dev.pharos.runtime.process.DynamicOptions;
+import dev.pharos.wire.internal.GoDuration;
+import dev.pharos.wire.internal.SrvRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,7 +129,7 @@ interface AgentCommand {
             description = "Forwards TCP connections to the members; see docs/use/agent-etcd.md.")
     final class Gateway implements AgentCommand {
         @Mixin
-        final ConnectionMixin cluster = new ConnectionMixin(ConnectionFlags.LOCATION);
+        final DynamicOptions cluster = ClusterFlags.optionsFor(ConnectionFlags.LOCATION);
 
         @Option(names = "--listen-addr", paramLabel = "HOST:PORT", description = "address for clients")
         String address = EndpointFlags.DEFAULT_ADDRESS;
@@ -152,7 +152,7 @@ interface AgentCommand {
                         System.Logger.Level.WARNING,
                         "--trusted-ca-file has no effect; the clients check the members' certificates");
             }
-            List<SrvRecord> targets = cluster.members().stream()
+            List<SrvRecord> targets = ClusterFlags.members(cluster).stream()
                     .map(member -> {
                         Endpoint endpoint = Endpoint.parse(member.url());
                         if (endpoint.path().isPresent()) {

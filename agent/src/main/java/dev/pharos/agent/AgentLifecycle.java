@@ -1,8 +1,8 @@
 package dev.pharos.agent;
 
-import dev.pharos.agent.listen.ProxyTls;
+import dev.pharos.agent.etcd.EtcdProxy;
+import dev.pharos.agent.etcd.ProxyTls;
 import dev.pharos.agent.memory.AgentMemoryPlan;
-import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.Endpoint;
 import io.netty.util.NetUtil;

@@ -2,9 +2,9 @@ package dev.pharos.agent;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pharos.client.internal.program.ProgramLog;
-import dev.pharos.client.internal.program.Systemd;
-import dev.pharos.wire.BuildInfo;
+import dev.pharos.runtime.process.BuildInfo;
+import dev.pharos.runtime.process.ProgramLog;
+import dev.pharos.runtime.process.Systemd;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,10 +1,11 @@
 package dev.pharos.agent;
 
+import java.util.List;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
-import dev.pharos.client.internal.program.ConnectionMixin;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.runtime.process.DynamicOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.Collectors;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Option;
 /** The flags that say how the agent connects to a cluster. */
 final class ClusterFlags {
     @Mixin
-    final ConnectionMixin common = new ConnectionMixin(ConnectionFlags.ALL);
+    final DynamicOptions common = optionsFor(ConnectionFlags.ALL);
 
     @Option(
             names = "--endpoints-auto-sync-interval",
@@ -42,12 +43,12 @@ final class ClusterFlags {
     int maxResponseBytes = Integer.MAX_VALUE;
 
     boolean hasCertificate() {
-        return common.values().value("cert").isPresent();
+        return values(common).value("cert").isPresent();
     }
 
     /** Returns the URLs of the members, separated by commas. */
     String urls() throws IOException {
-        return common.members().stream().map(ConnectionFlags.Member::url).collect(Collectors.joining(","));
+        return members(common).stream().map(ConnectionFlags.Member::url).collect(Collectors.joining(","));
     }
 
     /** Creates a client of the members at these URLs, which are separated by commas. */
@@ -56,7 +57,7 @@ final class ClusterFlags {
     }
 
     private Client connect(String urls, int maxBytes) {
-        ClientBuilder builder = common.values()
+        ClientBuilder builder = values(common)
                 .with("discovery-srv", "")
                 .with("endpoints", urls)
                 .builder()
@@ -71,7 +72,7 @@ final class ClusterFlags {
     }
 
     Client connectForProxy(String urls, int maxBytes) {
-        if (common.values().tls().isPresent()
+        if (values(common).tls().isPresent()
                 && Stream.of(urls.split(",", -1))
                         .filter(url -> !url.isBlank())
                         .anyMatch(url -> Endpoint.parse(url.strip()).scheme() == Endpoint.Scheme.HTTP)) {
@@ -79,5 +80,24 @@ final class ClusterFlags {
                     + " TLS; change http:// to https:// in --endpoints, or remove the TLS options");
         }
         return connect(urls, maxBytes);
+    }
+
+    static DynamicOptions optionsFor(List<ConnectionFlags.Definition> flags) {
+        DynamicOptions options = new DynamicOptions();
+        flags.forEach(flag -> options.add(flag.name(), flag.label(), flag.description()));
+        return options;
+    }
+
+    private static ConnectionFlags values(DynamicOptions options) {
+        return ConnectionFlags.of(options.given(), System.getenv());
+    }
+
+    /** Returns the members. If DNS has none, that is no mistake in the command line, but an {@link IOException}. */
+    static List<ConnectionFlags.Member> members(DynamicOptions options) throws IOException {
+        try {
+            return values(options).members();
+        } catch (IllegalArgumentException none) {
+            throw new IOException(none.getMessage(), none);
+        }
     }
 }

@@ -1,12 +1,12 @@
 package dev.pharos.agent;
 
-import dev.pharos.agent.listen.ProxyListener;
-import dev.pharos.agent.listen.ProxyTls;
+import dev.pharos.agent.etcd.EtcdProxy;
+import dev.pharos.agent.etcd.ProxyListener;
+import dev.pharos.agent.etcd.ProxyMembers;
+import dev.pharos.agent.etcd.ProxyTls;
 import dev.pharos.agent.memory.AgentMemoryPlan;
-import dev.pharos.agent.proxy.EtcdProxy;
-import dev.pharos.agent.proxy.ProxyMembers;
 import dev.pharos.client.internal.Namespace;
-import dev.pharos.wire.internal.tls.CertificateAuthority;
+import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.wire.internal.tls.PemFiles;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.pharos.agent;
 
-import dev.pharos.agent.consul.CheckPolicy;
+import dev.pharos.agent.compat.consul.CheckPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package dev.pharos.agent;
 
-import dev.pharos.agent.link.LinkOptions;
 import dev.pharos.agent.memory.AgentMemoryPlan;
+import dev.pharos.agent.sites.LinkOptions;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
-import dev.pharos.wire.registry.DiscoveryKeys;
-import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.SiteKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
+import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testservers.ServerProcesses;
-import dev.pharos.wire.registry.SiteKeys;
-import dev.pharos.wire.registry.SiteLink;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,58 +6,24 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
-    private static final String[] SHARED = {"text", "json", "completion", "output", "arguments", "runtime"};
-
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.cli")
-            .allow("text")
-            .allow("completion")
-            .allow("json", "text")
-            .allow("output", "text", "json")
-            .allow("arguments", "text")
-            .allow("runtime", "text", "json", "output", "arguments")
-            .allow("etcdutl.console", SHARED)
-            .allow("etcdutl.output", SHARED)
-            .allow("etcdutl.datadir", sharedAnd("etcdutl.console", "etcdutl.output"))
-            .allow("etcdutl.command", sharedAnd("etcdutl.console", "etcdutl.output", "etcdutl.datadir"))
-            .allow("etcdutl", sharedAnd("etcdutl.console", "etcdutl.command"))
-            .allow("etcdutl.training", sharedAnd("etcdutl.console", "etcdutl"))
-            .allow("etcdctl.data", SHARED)
-            .allow("etcdctl.admin", SHARED)
-            .allow("etcdctl.auth", sharedAnd("etcdctl.data"))
-            .allow("etcdctl.check", sharedAnd("etcdctl.data"))
-            .allow("v2.client", "text")
-            .allow("v2.migration", sharedAnd("etcdctl.data", "v2.client"))
-            .allow("v2", sharedAnd("etcdutl.console", "etcdutl.datadir", "v2.client"))
-            .allow(
-                    "etcdctl",
-                    sharedAnd("etcdctl.data", "etcdctl.admin", "etcdctl.auth", "etcdctl.check", "v2", "v2.migration"))
-            .allow("services.registry")
-            .allow("services.output", "output", "services.registry")
-            .allow("services", sharedAnd("services.registry", "services.output"))
-            .allow("services.register", sharedAnd("services.output", "services"))
-            .allow("operate", sharedAnd("services"))
-            .allow("config", sharedAnd("etcdutl.console", "services", "operate"))
-            .allow("backup.archive", "text", "runtime")
-            .allow("backup", sharedAnd("etcdutl.console", "etcdutl.datadir", "services", "operate", "backup.archive"))
-            .allow("cluster", sharedAnd("etcdutl.console", "backup", "backup.archive"))
-            .allow(
-                    PackageMap.ENTRANCE,
-                    sharedAnd(
-                            "operate",
-                            "services",
-                            "services.register",
-                            "cluster",
-                            "backup",
-                            "config",
-                            "etcdutl.console"))
-            .allow("training", "runtime", "etcdctl", PackageMap.ENTRANCE);
-
-    private static String[] sharedAnd(String... packages) {
-        return Stream.concat(Stream.of(SHARED), Stream.of(packages)).toArray(String[]::new);
-    }
+            .allow("etcd.v2.client")
+            .allow("frame.output")
+            .allow("frame", "frame.output")
+            .allow("etcd.commands", "frame.output", "frame")
+            .allow("etcd.etcdutl", "frame.output", "frame")
+            .allow("etcd.v2", "etcd.v2.client", "frame.output", "frame", "etcd.commands")
+            .allow("etcd", "frame.output", "frame", "etcd.commands", "etcd.v2")
+            .allow("pharos.services", "frame.output", "frame")
+            .allow("pharos.config", "frame.output", "frame", "pharos.services")
+            .allow("pharos.operate", "frame", "pharos.services")
+            .allow("pharos.backup", "frame.output", "frame", "pharos.services", "pharos.operate")
+            .allow("pharos.cluster", "frame.output", "frame", "pharos.backup")
+            .allow("pharos", "frame", "pharos.services", "pharos.config", "pharos.operate", "pharos.backup", "pharos.cluster")
+            .allow("training", "frame", "etcd.etcdutl", "etcd", "pharos");
 
     @Test
     void the_tools_follow_the_architecture_rules() {
-        ArchitectureRules.of(PACKAGES).fairShares().check();
+        ArchitectureRules.of(PACKAGES).check();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
 import dev.pharos.cli.golden.ProgramResult;
+import dev.pharos.cli.pharos.PharosMain;
 import dev.pharos.client.Client;
 import dev.pharos.client.Credentials;
 import dev.pharos.client.kv.Delete;

@@ -3,6 +3,7 @@ package dev.pharos.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.pharos.failpoints.Gofail;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
@@ -14,10 +15,10 @@ import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.kvstore.failpoint.Failpoint;
+import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
-import dev.pharos.wire.internal.tls.CertificateAuthority;
 import dev.pharos.wire.proto.v3lockpb.LockRequest;
 import dev.pharos.wire.proto.v3lockpb.UnlockRequest;
 import java.io.IOException;
@@ -200,7 +201,7 @@ final class IncidentsTest {
 
     @Test
     void the_disk_is_slow() throws Exception {
-        Failpoint.WAL_BEFORE_SYNC.enable("sleep(120)");
+        Gofail.enable(Failpoint.WAL_BEFORE_SYNC, "sleep(120)");
 
         assertThat(awaitProblem("PharosDiskSlow", "disk-slow").get("title").getAsString())
                 .containsPattern("takes \\d+ ms");
@@ -214,7 +215,7 @@ final class IncidentsTest {
 
     @Test
     void the_disk_hangs() throws Exception {
-        Failpoint.WAL_BEFORE_SYNC.enable("1*sleep(\"45s\")");
+        Gofail.enable(Failpoint.WAL_BEFORE_SYNC, "1*sleep(\"45s\")");
 
         assertThat(awaitProblem("PharosMemberStalled", "member-stalled")
                         .get("isCritical")

@@ -2,17 +2,19 @@ package dev.pharos.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.cli.frame.Command;
+import dev.pharos.cli.frame.ProcessContext;
 import dev.pharos.cli.golden.ProgramResult;
-import dev.pharos.cli.runtime.Command;
-import dev.pharos.cli.runtime.ProcessContext;
+import dev.pharos.cli.pharos.CommandGroup;
+import dev.pharos.cli.pharos.PharosProgram;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.wire.registry.SiteKeys;
-import dev.pharos.wire.registry.SiteLink;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.CallbackThreadPool;
+import dev.pharos.client.internal.IncompatibleLibraryError;
 import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.ConnectionOptions;
 import dev.pharos.client.internal.channel.ConnectionOptions.KeepAlive;
 import dev.pharos.client.internal.channel.ConnectionOptions.Login;
 import dev.pharos.client.internal.channel.ConnectionOptions.MessageLimits;
-import dev.pharos.client.internal.classpath.IncompatibleLibraryError;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.internal.tls.PemFiles;

@@ -1,8 +1,8 @@
 package dev.pharos.client;
 
-import dev.pharos.wire.internal.dns.SrvRecord;
-import dev.pharos.wire.internal.dns.SrvResolver;
-import dev.pharos.wire.internal.text.GoDuration;
+import dev.pharos.wire.internal.GoDuration;
+import dev.pharos.wire.internal.SrvRecord;
+import dev.pharos.wire.internal.SrvResolver;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

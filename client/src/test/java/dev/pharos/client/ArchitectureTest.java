@@ -9,7 +9,6 @@ final class ArchitectureTest {
             .layers(
                     "metrics",
                     "model",
-                    "internal.classpath",
                     "internal",
                     "internal.failover",
                     "internal.channel",
@@ -18,8 +17,7 @@ final class ArchitectureTest {
                     "kv",
                     "lease",
                     "watch",
-                    PackageMap.ENTRANCE,
-                    "internal.program");
+                    PackageMap.ENTRANCE);
 
     @Test
     void the_client_follows_the_architecture_rules() {

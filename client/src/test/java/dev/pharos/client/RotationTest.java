@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.client.watch.WatchOptions;
+import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
-import dev.pharos.wire.internal.tls.CertificateAuthority;
 import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;

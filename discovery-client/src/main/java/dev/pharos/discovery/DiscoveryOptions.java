@@ -4,8 +4,8 @@ import dev.pharos.discovery.catalog.CatalogBudget;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
-import dev.pharos.wire.registry.DiscoveryKeys;
-import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.SiteKeys;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package dev.pharos.discovery;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;

@@ -1,9 +1,9 @@
 package dev.pharos.discovery;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.time.Instant;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package dev.pharos.haproxy;
 
-import dev.pharos.client.internal.program.ProgramLog;
 import dev.pharos.haproxy.command.HaproxyTemplateCommands;
+import dev.pharos.runtime.process.ProgramLog;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;

@@ -8,14 +8,12 @@ final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.haproxy")
             .allow("config")
             .allow("files")
+            .allow("runtime", "config")
             .allow("registry", "files")
             .allow("render", "config", "files", "registry")
-            .allow("runtime.control")
-            .allow("runtime.reload", "config", "runtime.control")
-            .allow("runtime", "config", "runtime.control", "runtime.reload")
-            .allow("sync", "config", "files", "registry", "render", "runtime.control", "runtime")
+            .allow("sync", "config", "files", "runtime", "registry", "render")
             .allow("status", "files", "sync")
-            .allow("command", "files", "registry", "render", "runtime.reload", "runtime", "sync", "status")
+            .allow("command", "files", "runtime", "registry", "render", "sync", "status")
             .allow(PackageMap.ENTRANCE, "command");
 
     @Test

@@ -1,11 +1,11 @@
 package dev.pharos.haproxy;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.ServiceSettings;
 import java.time.Instant;
 import java.util.Map;
 

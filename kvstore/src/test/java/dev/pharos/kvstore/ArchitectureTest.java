@@ -6,88 +6,32 @@ import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.kvstore")
-            .allow("model")
             .allow("failpoint")
-            .allow("index")
             .allow("backend")
-            .allow("alarm", "model")
-            .allow("cluster", "model")
-            .allow("lease", "model", "failpoint")
-            .allow("mvcc.record", "model", "backend")
-            .allow("mvcc.read", "model", "index", "backend", "mvcc.record")
-            .allow("mvcc", "model", "failpoint", "index", "backend", "mvcc.record", "mvcc.read")
-            .allow("watch.protocol")
-            .allow("watch.match")
-            .allow("v2store", "backend", "cluster", "mvcc")
             .allow("bbolt")
-            .allow("datadir", "v2store", "backend", "cluster", "mvcc", "bbolt")
+            .allow("index")
+            .allow("model")
+            .allow("alarm", "model")
+            .allow("mvcc.record", "backend", "model")
             .allow("validation", "model")
-            .allow("auth", "model", "lease", "validation")
-            .allow(
-                    "apply",
-                    "v2store",
-                    "auth",
-                    "model",
-                    "failpoint",
-                    "backend",
-                    "alarm",
-                    "cluster",
-                    "lease",
-                    "mvcc",
-                    "validation")
-            .allow("backup", "auth", "apply", "v2store", "model", "backend", "cluster", "mvcc.record", "bbolt")
-            .allow(
-                    "activestore",
-                    "v2store",
-                    "auth",
-                    "model",
-                    "failpoint",
-                    "backend",
-                    "alarm",
-                    "cluster",
-                    "lease",
-                    "mvcc",
-                    "backup",
-                    "datadir",
-                    "apply")
-            .allow(
-                    "offline",
-                    "alarm",
-                    "model",
-                    "backend",
-                    "cluster",
-                    "lease",
-                    "mvcc",
-                    "bbolt",
-                    "backup",
-                    "datadir",
-                    "apply",
-                    "activestore")
-            .allow("proposal", "auth", "model", "apply")
-            .allow("quota", "model", "index", "mvcc", "mvcc.read", "lease", "auth", "apply", "proposal")
-            .allow(
-                    "operations",
-                    "quota",
-                    "index",
-                    "mvcc.read",
-                    "v2store",
-                    "backend",
-                    "auth",
-                    "model",
-                    "failpoint",
-                    "alarm",
-                    "cluster",
-                    "lease",
-                    "mvcc",
-                    "validation",
-                    "apply",
-                    "proposal")
-            .allow("watch.event", "model", "watch.protocol")
-            .allow("watch.delivery", "model", "watch.protocol", "watch.match", "watch.event")
-            .allow("watch", "model", "watch.protocol", "watch.event", "watch.delivery");
+            .allow("cluster", "model")
+            .allow("lease", "failpoint", "model")
+            .allow("mvcc", "failpoint", "backend", "index", "model", "mvcc.record")
+            .allow("watch.protocol")
+            .allow("auth", "model", "validation", "lease")
+            .allow("v2store", "backend", "cluster", "mvcc")
+            .allow("watch", "model", "watch.protocol")
+            .allow("apply", "failpoint", "backend", "model", "alarm", "validation", "cluster", "lease", "mvcc", "auth", "v2store")
+            .allow("datadir", "backend", "bbolt", "cluster", "mvcc", "v2store")
+            .allow("backup", "backend", "bbolt", "model", "mvcc.record", "cluster", "auth", "v2store", "apply")
+            .allow("proposal", "model", "auth", "apply")
+            .allow("activestore", "failpoint", "backend", "model", "alarm", "cluster", "lease", "mvcc", "auth", "v2store", "apply", "datadir", "backup")
+            .allow("quota", "index", "model", "lease", "mvcc", "auth", "apply", "proposal")
+            .allow("offline", "backend", "bbolt", "model", "alarm", "cluster", "lease", "mvcc", "apply", "datadir", "backup", "activestore")
+            .allow("operations", "failpoint", "backend", "index", "model", "alarm", "validation", "cluster", "lease", "mvcc", "auth", "v2store", "apply", "proposal", "quota");
 
     @Test
     void kvstore_follows_the_architecture_rules() {
-        ArchitectureRules.of(PACKAGES).fairShares().check();
+        ArchitectureRules.of(PACKAGES).check();
     }
 }

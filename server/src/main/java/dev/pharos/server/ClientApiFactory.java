@@ -1,5 +1,7 @@
 package dev.pharos.server;
 
+import dev.pharos.server.diagnostics.RevisionTimeline;
+import dev.pharos.server.diagnostics.Diagnostics;
 import dev.pharos.kvstore.backup.AccountsHistory;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.operations.AutoMaintenance;
@@ -7,13 +9,10 @@ import dev.pharos.kvstore.operations.AutoMaintenance.History;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.V2Operations;
 import dev.pharos.kvstore.watch.WatchHub;
+import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.server.api.console.WebConsole;
-import dev.pharos.server.api.console.cluster.ClusterMonitor;
-import dev.pharos.server.api.console.cluster.DataComparison;
-import dev.pharos.server.api.console.cluster.MemberReporter;
 import dev.pharos.server.api.console.page.LeaseExpiries;
 import dev.pharos.server.api.console.page.PageRenderer;
-import dev.pharos.server.api.console.usage.ClusterUsage;
 import dev.pharos.server.api.grpc.AuthInterceptor;
 import dev.pharos.server.api.grpc.BackupService;
 import dev.pharos.server.api.grpc.ClientMetadataInterceptor;
@@ -22,12 +21,16 @@ import dev.pharos.server.api.grpc.LearnerInterceptor;
 import dev.pharos.server.api.v2.V2Api;
 import dev.pharos.server.api.v2.V2PeerStatistics;
 import dev.pharos.server.cluster.leader.LeaderLossDetector;
+import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.cluster.peer.PeerNetwork;
-import dev.pharos.server.cluster.peer.client.PeerClient;
 import dev.pharos.server.config.CompactionOptions;
 import dev.pharos.server.config.CompactionOptions.Retention;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.MemberMemoryPlan;
+import dev.pharos.server.diagnostics.ClusterMonitor;
+import dev.pharos.server.diagnostics.ClusterUsage;
+import dev.pharos.server.diagnostics.DataComparison;
+import dev.pharos.server.diagnostics.MemberReporter;
 import dev.pharos.server.network.GrpcServerConfig;
 import dev.pharos.server.network.tls.MemberTls;
 import dev.pharos.server.observation.log.AuditLog;
@@ -37,8 +40,7 @@ import dev.pharos.server.observation.usage.TrafficMeter;
 import dev.pharos.server.process.GrpcServiceSet;
 import dev.pharos.server.process.ServiceContext;
 import dev.pharos.server.process.telemetry.SlowRequestLog;
-import dev.pharos.wire.internal.budget.HeapBudget;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
@@ -68,14 +70,14 @@ record ClientApiFactory(
         return context.componentOptions().memory();
     }
 
-    GrpcServerConfig createGrpc(WatchHub watchHub, WebConsole console, AccountsHistory accounts, ServerLog log) {
+    GrpcServerConfig createGrpc(WatchHub watchHub, WebConsole console, RevisionTimeline timeline, AccountsHistory accounts, ServerLog log) {
         List<ServerServiceDefinition> definitions = new ArrayList<>(services.definitions());
         definitions.add(console.grpcService());
         definitions.add(new BackupService(
                         member,
                         services::backend,
                         context.pools().readers().of(Tenant.SERVER),
-                        console.monitor().timeline()::between,
+                        timeline::between,
                         accounts,
                         metrics.disk().restorableUntil::set)
                 .bindService());
@@ -163,7 +165,7 @@ record ClientApiFactory(
         });
     }
 
-    WebConsole createConsole(DataDir dataDir, MemberTls tls, StoreObservers observers) {
+    Diagnostics createDiagnostics(DataDir dataDir, MemberTls tls, StoreObservers observers) {
         PeerClient peers = context.peers();
         MemberReporter reporter = new MemberReporter(member, options(), services.quota(), tls, metrics);
         ClusterMonitor monitor =
@@ -175,15 +177,19 @@ record ClientApiFactory(
                 context.quotas(),
                 peers,
                 context.pools().readers().of(Tenant.SERVER));
+        return new Diagnostics(monitor, usage, new DataComparison(member, monitor, peers));
+    }
+
+    WebConsole createConsole(Diagnostics diagnostics, StoreObservers observers) {
         return new WebConsole(new WebConsole.Context(
                 options(),
                 new PageRenderer.Sources(
                         member,
-                        monitor,
+                        diagnostics.monitor(),
                         observers.deletions(),
                         new LeaseExpiries(member, services.leases()),
-                        usage,
-                        new DataComparison(member, monitor, peers),
+                        diagnostics.usage(),
+                        diagnostics.data(),
                         metrics::text,
                         memory().budget()),
                 context.authenticator(),

@@ -1,5 +1,6 @@
 package dev.pharos.server;
 
+import dev.pharos.server.diagnostics.Diagnostics;
 import dev.pharos.kvstore.activestore.ActiveStore;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreCallbacks;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreLocation;
@@ -24,7 +25,7 @@ import dev.pharos.kvstore.proposal.RequestIdGenerator;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.WatchHubContext;
 import dev.pharos.raft.node.RaftNode;
-import dev.pharos.raft.storage.record.LogIdentity;
+import dev.pharos.raft.storage.LogIdentity;
 import dev.pharos.server.api.console.WebConsole;
 import dev.pharos.server.api.gateway.ResponseMemoryLimiter;
 import dev.pharos.server.api.http.HttpRouter.Monitoring;
@@ -49,9 +50,9 @@ import dev.pharos.server.cluster.leader.PeerHashCollector;
 import dev.pharos.server.cluster.leader.PeerVersionCollector;
 import dev.pharos.server.cluster.leader.ShutdownLeaderTransfer;
 import dev.pharos.server.cluster.leader.SingleVoterElection;
+import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.cluster.peer.PeerNetwork;
 import dev.pharos.server.cluster.peer.PeerRequestRouter;
-import dev.pharos.server.cluster.peer.client.PeerClient;
 import dev.pharos.server.cluster.peer.connection.LocalMember;
 import dev.pharos.server.cluster.peer.connection.PeerConnectionOptions;
 import dev.pharos.server.cluster.peer.connection.PeerDialer;
@@ -132,6 +133,7 @@ public final class KvServer implements AutoCloseable {
     private final V2PeerStatistics peerStatistics = new V2PeerStatistics();
     private final MemberContext member;
     private final Authenticator authenticator;
+    private final Diagnostics diagnostics;
     private final ClientEndpoints clientEndpoints;
     private final AccountsHistory accounts = new AccountsHistory();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -204,14 +206,15 @@ public final class KvServer implements AutoCloseable {
 
         this.authenticator = resources.register(createAuthenticator());
         ClientApiFactory apis = createServices(membership, peerClient);
-        WebConsole console = resources.register(apis.createConsole(dataDir, tls, observers));
+        this.diagnostics = resources.register(apis.createDiagnostics(dataDir, tls, observers));
+        WebConsole console = resources.register(apis.createConsole(diagnostics, observers));
         MemberHealthAdapter health = createHealth();
-        openPeerEndpoints(console.withReports(apis.services().peerApi()), health, network);
+        openPeerEndpoints(diagnostics.withReports(apis.services().peerApi()), health, network);
         restoreCheck.awaitRestoredPeer();
         network.attach(peerStatistics.measuring(member.node()));
         joinCluster(peerClient, membership);
         followAuthentication();
-        startBackgroundTasks(apis, console, membership, peerHashes);
+        startBackgroundTasks(apis, membership, peerHashes);
         leaseWait.await(log);
         openClientEndpoints(apis, network, console, health, clientResources);
         startLeaseExpiry(leadership);
@@ -445,11 +448,11 @@ public final class KvServer implements AutoCloseable {
 
     /** Starts the care of the store, and prepares the leadership transfer before a stop. */
     private void startBackgroundTasks(
-            ClientApiFactory apis, WebConsole console, PeerMembershipSync membership, PeerHashCollector peerHashes) {
+            ClientApiFactory apis, PeerMembershipSync membership, PeerHashCollector peerHashes) {
         resources.register(new ShutdownLeaderTransfer(member, membership, componentOptions, log)::run);
         resources.register(CorruptionCheckScheduler.start(options, member, peerHashes, log));
         AutoCompactionTask.start(options.storage().compaction().retention(), member, pools.timer(), log);
-        apis.startMaintenance(console.monitor());
+        apis.startMaintenance(diagnostics.monitor());
     }
 
     private void openClientEndpoints(
@@ -462,7 +465,7 @@ public final class KvServer implements AutoCloseable {
         observers.registry().start(member, apis.traffic());
         GrpcServiceSet services = apis.services();
         V2Api v2 = resources.register(apis.createV2(network, peerStatistics));
-        GrpcServerConfig grpc = apis.createGrpc(observers.waiting().hub(), console, accounts, log);
+        GrpcServerConfig grpc = apis.createGrpc(observers.waiting().hub(), console, diagnostics.monitor().timeline(), accounts, log);
         InProcessGrpcServer inProcessServer = clientResources.register(InProcessGrpcServer.open(grpc));
         Monitoring monitoring =
                 new Monitoring(health, new HealthMetricsRecorder(metrics.health()), metrics::write, pools.readers());

@@ -1,6 +1,7 @@
 package dev.pharos.server;
 
 import dev.pharos.kvstore.cluster.EtcdVersions;
+import dev.pharos.runtime.process.BuildInfo;
 import dev.pharos.server.config.ConfigReader;
 import dev.pharos.server.config.ConfigResult;
 import dev.pharos.server.config.ConfigResult.Failure;
@@ -10,7 +11,6 @@ import dev.pharos.server.config.ConfigResult.ShowVersion;
 import dev.pharos.server.observation.log.JulBridge;
 import dev.pharos.server.observation.log.LogOptions;
 import dev.pharos.server.observation.log.ServerLog;
-import dev.pharos.wire.BuildInfo;
 import java.io.PrintStream;
 import java.security.Security;
 import java.time.Duration;

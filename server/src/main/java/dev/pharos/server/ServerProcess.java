@@ -1,8 +1,6 @@
 package dev.pharos.server;
 
-import dev.pharos.kvstore.failpoint.FailpointEndpoint;
-import dev.pharos.kvstore.failpoint.FailpointEnvironment;
-import dev.pharos.kvstore.failpoint.InvalidFailpointTermException;
+import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.server.cluster.bootstrap.MemberRemovedException;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
@@ -10,6 +8,7 @@ import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.process.ServiceNotifier;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.concurrent.CountDownLatch;
 
 /** Runs one member for the lifetime of the process, until a signal or a fatal failure ends it. */
@@ -56,9 +55,8 @@ final class ServerProcess {
     }
 
     private void activateFailpoints() throws InterruptedException {
-        FailpointEnvironment failpoints = new FailpointEnvironment(environment);
         if (!options.diagnostics().hasFailpoints()) {
-            if (failpoints.isSet()) {
+            if (environment.keySet().stream().anyMatch(name -> name.matches("GOFAIL_.*|PHAROS_FAILPOINTS"))) {
                 log.warn("the variables for failpoints are ignored; unset them, or add --enable-failpoints in a test")
                         .write();
             }
@@ -66,12 +64,13 @@ final class ServerProcess {
         }
         log.warn("--enable-failpoints is set: this member can be made to fail on purpose; use it only in tests")
                 .write();
+        Failpoint.Controller controller = ServiceLoader.load(Failpoint.Controller.class)
+                .findFirst()
+                .orElseThrow(() -> new ServerStartException("--enable-failpoints needs the jar pharos-failpoints, which"
+                        + " the packages do not contain. Start the server from a source tree, or remove the flag"));
         try {
-            failpoints.activate();
-            if (failpoints.endpoint().isPresent()) {
-                FailpointEndpoint.open(failpoints.endpoint().get());
-            }
-        } catch (InvalidFailpointTermException malformed) {
+            controller.start(environment);
+        } catch (IllegalArgumentException malformed) {
             throw new ServerStartException("failpoints: " + malformed.getMessage(), malformed);
         }
     }

@@ -4,11 +4,11 @@ import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.DataDirContent;
+import dev.pharos.runtime.process.BuildInfo;
 import dev.pharos.server.config.MemberUrls;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.StorageOptions.Durability;
 import dev.pharos.server.observation.log.ServerLog;
-import dev.pharos.wire.BuildInfo;
 import java.util.List;
 
 /** Writes the first lines of the log: the effective options and the state of the data directory. */

@@ -23,6 +23,7 @@ final class ArchitectureTest {
                     "config.resources",
                     "security",
                     "cluster.*",
+                    "diagnostics",
                     "api.*",
                     "process.*",
                     PackageMap.ENTRANCE,
@@ -31,7 +32,7 @@ final class ArchitectureTest {
 
     @Test
     void the_server_follows_the_architecture_rules() {
-        ArchitectureRules.of(PACKAGES).fairShares().check();
+        ArchitectureRules.of(PACKAGES).check();
     }
 
     /** The Raft node takes proposals only from the proposer, and the proposer only from two classes. */

@@ -18,7 +18,7 @@ import dev.pharos.kvstore.operations.WriteGate;
 import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;

@@ -3,9 +3,9 @@ package dev.pharos.server;
 import static dev.pharos.kvstore.validation.TestRequests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.raft.storage.LogIdentity;
 import dev.pharos.raft.storage.MemberStorage;
-import dev.pharos.raft.storage.record.LogIdentity;
-import dev.pharos.raft.storage.wal.WalOptions;
+import dev.pharos.raft.storage.WalOptions;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testkit.await.Await;

@@ -8,7 +8,7 @@ import dev.pharos.kvstore.cluster.ClusterIds;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.RestoredDataDir;
-import dev.pharos.raft.storage.record.LogIdentity;
+import dev.pharos.raft.storage.LogIdentity;
 import dev.pharos.server.api.v2.V2Client;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;

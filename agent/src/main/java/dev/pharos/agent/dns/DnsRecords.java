@@ -2,7 +2,7 @@ package dev.pharos.agent.dns;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 import io.netty.util.NetUtil;
 import java.io.ByteArrayOutputStream;
 import java.net.Inet4Address;

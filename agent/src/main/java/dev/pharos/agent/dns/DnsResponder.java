@@ -3,7 +3,7 @@ package dev.pharos.agent.dns;
 import com.codahale.metrics.Counter;
 import dev.pharos.agent.dns.DnsZone.Answer;
 import dev.pharos.agent.dns.DnsZone.Entry;
-import dev.pharos.client.internal.program.ProgramMetrics;
+import dev.pharos.runtime.process.ProgramMetrics;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.pharos.agent.dns;
 
 import dev.pharos.agent.dns.DnsResponder.Transport;
 import dev.pharos.wire.internal.EventLoopShutdown;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;

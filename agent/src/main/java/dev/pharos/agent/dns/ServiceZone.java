@@ -2,11 +2,11 @@ package dev.pharos.agent.dns;
 
 import dev.pharos.agent.dns.ServiceIndex.Instance;
 import dev.pharos.agent.dns.ServiceIndex.Service;
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.SiteLink;
-import dev.pharos.wire.registry.SiteShare;
+import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.SiteLink;
+import dev.pharos.formats.registry.SiteShare;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,18 +1,18 @@
 package dev.pharos.agent.dns;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.internal.program.ProgramMetrics;
-import dev.pharos.client.internal.program.ProgramMetrics.Sample;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.catalog.CatalogBudget;
 import dev.pharos.discovery.catalog.ServiceCatalog;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.formats.registry.SiteLink;
+import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
-import dev.pharos.wire.registry.DiscoveryKeys;
-import dev.pharos.wire.registry.SiteKeys;
-import dev.pharos.wire.registry.SiteLink;
-import dev.pharos.wire.registry.SiteShare;
+import dev.pharos.runtime.process.ProgramMetrics;
+import dev.pharos.runtime.process.ProgramMetrics.Sample;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -121,7 +121,7 @@ public final class SiteIndexes implements AutoCloseable {
 
     /** Declares the metrics of all links of this site, and of where calls go. */
     public void addMetrics(ProgramMetrics metrics) {
-        budget.addMetrics(metrics);
+        metrics.addTruncatedServices(budget::truncatedServices);
         metrics.add(
                 "preserved_instances",
                 "Instances in DNS that the registry has lost with many others.",

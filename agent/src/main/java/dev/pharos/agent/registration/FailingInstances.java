@@ -1,8 +1,8 @@
 package dev.pharos.agent.registration;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.time.Instant;
 import java.util.Map;
 

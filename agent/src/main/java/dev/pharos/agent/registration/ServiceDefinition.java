@@ -2,9 +2,9 @@ package dev.pharos.agent.registration;
 
 import dev.pharos.discovery.health.HealthCheck;
 import dev.pharos.discovery.registration.RegistrationRequest;
-import dev.pharos.wire.internal.text.GoDuration;
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.wire.internal.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

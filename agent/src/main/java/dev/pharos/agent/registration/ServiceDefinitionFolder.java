@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.registration.Registration;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

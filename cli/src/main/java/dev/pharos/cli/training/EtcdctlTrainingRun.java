@@ -1,8 +1,8 @@
 package dev.pharos.cli.training;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.pharos.cli.etcdctl.Etcdctl;
-import dev.pharos.cli.runtime.CommonFlags;
+import dev.pharos.cli.etcd.Etcdctl;
+import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;

@@ -1,7 +1,7 @@
 package dev.pharos.cli.training;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.cli.PharosProgram;
+import dev.pharos.cli.pharos.PharosProgram;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;

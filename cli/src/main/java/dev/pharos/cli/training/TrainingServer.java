@@ -1,7 +1,7 @@
 package dev.pharos.cli.training;
 
-import dev.pharos.cli.runtime.ProcessContext;
-import dev.pharos.cli.runtime.RawProcessArguments;
+import dev.pharos.cli.frame.ProcessContext;
+import dev.pharos.runtime.process.RawProcessArguments;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;

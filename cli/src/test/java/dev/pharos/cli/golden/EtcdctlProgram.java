@@ -2,9 +2,9 @@ package dev.pharos.cli.golden;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.cli.etcdctl.Etcdctl;
-import dev.pharos.cli.runtime.ProcessContext;
-import dev.pharos.cli.text.ByteText;
+import dev.pharos.cli.etcd.Etcdctl;
+import dev.pharos.cli.frame.ProcessContext;
+import dev.pharos.runtime.text.ByteText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

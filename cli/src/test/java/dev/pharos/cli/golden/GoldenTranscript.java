@@ -1,7 +1,7 @@
 package dev.pharos.cli.golden;
 
-import dev.pharos.cli.text.ByteText;
-import dev.pharos.cli.text.ShellWords;
+import dev.pharos.cli.frame.ShellWords;
+import dev.pharos.runtime.text.ByteText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

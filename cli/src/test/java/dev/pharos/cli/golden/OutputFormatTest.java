@@ -3,7 +3,7 @@ package dev.pharos.cli.golden;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.pharos.cli.text.ByteText;
+import dev.pharos.runtime.text.ByteText;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;

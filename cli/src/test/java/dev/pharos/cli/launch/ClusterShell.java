@@ -2,10 +2,10 @@ package dev.pharos.cli.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.cli.PharosMain;
-import dev.pharos.cli.PharosProgram;
+import dev.pharos.cli.frame.ProcessContext;
 import dev.pharos.cli.launch.Launcher.Ended;
-import dev.pharos.cli.runtime.ProcessContext;
+import dev.pharos.cli.pharos.PharosMain;
+import dev.pharos.cli.pharos.PharosProgram;
 import dev.pharos.client.Client;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.port.FreePort;

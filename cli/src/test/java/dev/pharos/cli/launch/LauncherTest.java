@@ -2,9 +2,9 @@ package dev.pharos.cli.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.cli.PharosProgram;
 import dev.pharos.cli.launch.Launcher.Ended;
 import dev.pharos.cli.launch.Launcher.Started;
+import dev.pharos.cli.pharos.PharosProgram;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -199,9 +199,9 @@ class LauncherTest {
     @Test
     void the_output_of_an_interrupted_build_is_not_trusted() throws IOException, InterruptedException {
         Path script = Launcher.install(folder.resolve("tree"), "pharos");
-        Path half = folder.resolve("tree/wire/target/quick/classes/Half.class");
+        Path half = folder.resolve("tree/common/wire/target/quick/classes/Half.class");
         Map<String, String> interrupted = maven(
-                BUILDING + "mkdir -p wire/target/quick/classes; : >wire/target/quick/classes/Half.class\nkill $$\n");
+                BUILDING + "mkdir -p common/wire/target/quick/classes; : >common/wire/target/quick/classes/Half.class\nkill $$\n");
         assertThat(Launcher.run(script, folder, interrupted).exitCode()).isEqualTo(1);
         assertThat(half).exists();
 
@@ -227,7 +227,7 @@ class LauncherTest {
     @Test
     void a_changed_source_is_built_once_but_not_one_from_the_future() throws IOException, InterruptedException {
         Path script = Launcher.install(folder.resolve("tree"), "pharos");
-        Path source = Launcher.program(folder.resolve("tree/wire/src/main/A.java"), "");
+        Path source = Launcher.program(folder.resolve("tree/common/wire/src/main/A.java"), "");
         Path builds = folder.resolve("tree/builds");
         Map<String, String> environment = maven(BUILDING);
         run(script, environment);
@@ -248,7 +248,7 @@ class LauncherTest {
     @Test
     void sources_that_no_longer_compile_leave_the_last_build_usable() throws IOException {
         Path script = Launcher.install(folder.resolve("tree"), "pharos");
-        Launcher.program(folder.resolve("tree/wire/src/main/A.java"), "");
+        Launcher.program(folder.resolve("tree/common/wire/src/main/A.java"), "");
         run(script, maven(BUILDING));
         Path jar = folder.resolve("tree/target/distribution/lib/pharos-server-1.jar");
         Files.setLastModifiedTime(jar, FileTime.from(Instant.now().minusSeconds(60)));

@@ -50,9 +50,9 @@ final class ToolLauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "etcdctl, dev.pharos.cli.etcdctl.EtcdctlMain",
-        "etcdutl, dev.pharos.cli.etcdutl.EtcdutlMain",
-        "pharos, dev.pharos.cli.PharosMain"
+        "etcdctl, dev.pharos.cli.etcd.EtcdctlMain",
+        "etcdutl, dev.pharos.cli.etcd.etcdutl.EtcdutlMain",
+        "pharos, dev.pharos.cli.pharos.PharosMain"
     })
     void arguments_arrive_as_they_are(String tool, String main) throws IOException, InterruptedException {
         Map<String, String> environment = Map.of("JAVA_HOME", java("17.0.9").toString());

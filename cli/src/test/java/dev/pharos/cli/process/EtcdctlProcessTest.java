@@ -3,7 +3,7 @@ package dev.pharos.cli.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.cli.etcdctl.EtcdctlMain;
+import dev.pharos.cli.etcd.EtcdctlMain;
 import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;

@@ -118,4 +118,20 @@ public final class Futures {
         });
         return derived;
     }
+
+    /**
+     * Waits for a response. Unlike {@link #await}, it reports an interrupt.
+     *
+     * @throws CallFailedException if the call fails
+     */
+    public static <A> A getResponse(CompletableFuture<A> response) throws InterruptedException {
+        try {
+            return response.get();
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof CallFailedException failure) {
+                throw failure;
+            }
+            throw new IllegalStateException(failed.getCause());
+        }
+    }
 }

@@ -1,4 +1,4 @@
-/** Callback threads, futures, and the namespace of keys. */
+/** Callback threads, futures, the namespace of keys, and the check for incompatible libraries on the class path. */
 @NullMarked
 package dev.pharos.client.internal;
 

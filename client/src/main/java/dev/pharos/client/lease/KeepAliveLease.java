@@ -4,7 +4,7 @@ import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.wire.Internal;
-import dev.pharos.wire.internal.text.DurationText;
+import dev.pharos.wire.internal.DurationText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

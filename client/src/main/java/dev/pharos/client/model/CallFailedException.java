@@ -1,8 +1,8 @@
 package dev.pharos.client.model;
 
+import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.budget.Quota;
-import dev.pharos.wire.internal.text.DurationText;
+import dev.pharos.wire.internal.DurationText;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Optional;
@@ -154,7 +154,7 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
     public boolean isTransient() {
         return switch (code) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, ABORTED, INTERNAL, UNKNOWN -> true;
-            default -> is(EtcdError.TOO_MANY_REQUESTS) || text.startsWith(Quota.RATE_EXCEEDED);
+            default -> is(EtcdError.TOO_MANY_REQUESTS) || text.startsWith(ErrorExplanation.RATE_EXCEEDED);
         };
     }
 

@@ -10,9 +10,9 @@ import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchOptions.Option;
+import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CallHeaders;
-import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import io.grpc.Status;
 import java.util.List;
@@ -185,7 +185,7 @@ final class WatchSession {
         }
         watch.close();
         CallFailedException failure = notification.reason();
-        if (failure.description().startsWith(Quota.EXCEEDED)) {
+        if (failure.description().startsWith(ErrorExplanation.QUOTA_EXCEEDED)) {
             onQuotaExceeded(failure);
         } else if (notification.isCompacted() || failure.code() == Status.Code.RESOURCE_EXHAUSTED) {
             onEventsLost(failure);

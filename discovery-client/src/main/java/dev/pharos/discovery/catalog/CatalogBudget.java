@@ -4,15 +4,14 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultiset;
 import com.google.common.math.LongMath;
-import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.internal.InstanceCodec;
+import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.wire.Internal;
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.internal.budget.Tenant;
-import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -88,18 +87,9 @@ public final class CatalogBudget {
         return usedBytes + lostInstances.usedBytes();
     }
 
-    /** Declares the metric that names the services that lack records. */
-    public void addMetrics(ProgramMetrics metrics) {
-        metrics.addSamples(
-                "service_truncated",
-                "1 for a service whose records exceed its share of the memory.",
-                this::truncatedServices);
-    }
-
-    synchronized List<ProgramMetrics.Sample> truncatedServices() {
-        return truncatedServices.elementSet().stream()
-                .map(service -> new ProgramMetrics.Sample(Map.of("service", service), 1))
-                .toList();
+    /** Returns the names of the services that lack records. */
+    public synchronized List<String> truncatedServices() {
+        return List.copyOf(truncatedServices.elementSet());
     }
 
     /** Opens an account for the instances of a service that are kept although the registry has lost them. */

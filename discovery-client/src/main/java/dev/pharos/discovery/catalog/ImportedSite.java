@@ -2,13 +2,13 @@ package dev.pharos.discovery.catalog;
 
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.FailoverPolicy;
+import dev.pharos.formats.registry.FailoverPolicy.Site;
+import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.formats.registry.SiteLink;
+import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
-import dev.pharos.wire.registry.FailoverPolicy;
-import dev.pharos.wire.registry.FailoverPolicy.Site;
-import dev.pharos.wire.registry.SiteKeys;
-import dev.pharos.wire.registry.SiteLink;
-import dev.pharos.wire.registry.SiteShare;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package dev.pharos.discovery.catalog;
 
 import dev.pharos.client.internal.CallbackThreadPool;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

@@ -1,10 +1,10 @@
 package dev.pharos.discovery.catalog;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.registry.DiscoveryJsonCodec;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.ServiceSettings;
+import dev.pharos.formats.registry.DiscoveryJsonCodec;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceSettings;
+import dev.pharos.wire.internal.FairBudget.Account;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package dev.pharos.discovery.catalog;
 
-import dev.pharos.wire.registry.ServiceSettings;
+import dev.pharos.formats.registry.ServiceSettings;
 import java.time.Duration;
 
 /**

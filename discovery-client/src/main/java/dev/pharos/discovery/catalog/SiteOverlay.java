@@ -1,7 +1,7 @@
 package dev.pharos.discovery.catalog;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.registry.SiteShare;
+import dev.pharos.formats.registry.SiteShare;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

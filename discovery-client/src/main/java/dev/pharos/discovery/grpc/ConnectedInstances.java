@@ -1,8 +1,8 @@
 package dev.pharos.discovery.grpc;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
 import io.grpc.LoadBalancer.Subchannel;
 import java.util.HashMap;
 import java.util.Map;

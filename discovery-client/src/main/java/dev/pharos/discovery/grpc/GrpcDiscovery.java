@@ -2,7 +2,7 @@ package dev.pharos.discovery.grpc;
 
 import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannelBuilder;

@@ -1,7 +1,7 @@
 package dev.pharos.discovery.grpc;
 
 import dev.pharos.discovery.model.InstanceFilters;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

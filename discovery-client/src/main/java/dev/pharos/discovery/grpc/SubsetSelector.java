@@ -1,7 +1,7 @@
 package dev.pharos.discovery.grpc;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.pharos.discovery.health;
 
-import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.formats.registry.InstanceStatus;
 
 /** Publishes the health of a program to consumers; implemented by registrations. */
 @FunctionalInterface

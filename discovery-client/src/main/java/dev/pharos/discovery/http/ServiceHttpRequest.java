@@ -1,6 +1,6 @@
 package dev.pharos.discovery.http;
 
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.pharos.discovery.internal;
 
-import dev.pharos.wire.registry.DiscoveryJsonCodec;
-import dev.pharos.wire.registry.DiscoveryKeys;
-import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.DiscoveryJsonCodec;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.wire.value.Bytes;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

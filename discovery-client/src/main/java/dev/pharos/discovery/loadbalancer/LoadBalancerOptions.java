@@ -1,6 +1,6 @@
 package dev.pharos.discovery.loadbalancer;
 
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.time.Duration;
 import java.util.function.Predicate;
 

@@ -2,9 +2,9 @@ package dev.pharos.discovery.loadbalancer;
 
 import dev.pharos.discovery.metrics.DiscoveryMeter;
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.registry.FailoverPolicy;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.SiteShare;
+import dev.pharos.formats.registry.FailoverPolicy;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.SiteShare;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.pharos.discovery.loadbalancer;
 
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 
 /**
  * An instance that may get the next call.

@@ -1,6 +1,6 @@
 package dev.pharos.discovery.model;
 
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.util.Map;
 import java.util.function.Predicate;
 

@@ -1,10 +1,10 @@
 package dev.pharos.discovery.model;
 
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceSettings;
+import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.wire.Internal;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.ServiceSettings;
-import dev.pharos.wire.registry.SiteShare;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

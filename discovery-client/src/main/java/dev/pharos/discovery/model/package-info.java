@@ -1,7 +1,7 @@
 /**
  * The state of a service as a client sees it, and filters of its instances.
  *
- * @see dev.pharos.wire.registry.ServiceInstance
+ * @see dev.pharos.formats.registry.ServiceInstance
  */
 @NullMarked
 package dev.pharos.discovery.model;

@@ -1,9 +1,9 @@
 package dev.pharos.discovery.registration;
 
-import dev.pharos.wire.registry.DiscoveryJsonCodec;
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.DiscoveryJsonCodec;
+import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.wire.value.Bytes;
 
 /**

@@ -3,10 +3,10 @@ package dev.pharos.discovery.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.discovery.TestInstances;
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.ServiceSettings;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceSettings;
+import dev.pharos.wire.internal.FairBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,9 @@ package dev.pharos.discovery.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;

@@ -3,9 +3,9 @@ package dev.pharos.discovery.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.wire.registry.DiscoveryKeys;
-import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
-import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
+import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.wire.value.Bytes;
 import org.junit.jupiter.api.Test;
 

@@ -3,10 +3,10 @@ package dev.pharos.haproxy.command;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
-import dev.pharos.client.internal.program.ConnectionMixin;
 import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.sync.SyncPipeline;
 import dev.pharos.haproxy.sync.SyncTarget;
+import dev.pharos.runtime.process.DynamicOptions;
 import java.time.Duration;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
@@ -17,7 +17,7 @@ final class CommonOptions {
     private static final Duration SYNC_MEMBERS = Duration.ofSeconds(30);
 
     @Mixin
-    final ConnectionMixin connection = new ConnectionMixin(ConnectionFlags.ALL);
+    final DynamicOptions connection = connectionOptions();
 
     @ArgGroup(validate = false, heading = "%nThe registry:%n")
     RegistryOptions registry = new RegistryOptions();
@@ -36,7 +36,7 @@ final class CommonOptions {
     Duration timeout = Duration.ofSeconds(30);
 
     Client connect() {
-        ClientBuilder builder = connection.values().builder();
+        ClientBuilder builder = ConnectionFlags.of(connection.given(), System.getenv()).builder();
         return (registry.clusterPort == null ? builder : builder.autoSyncInterval(SYNC_MEMBERS)).build();
     }
 
@@ -67,5 +67,11 @@ final class CommonOptions {
 
     SyncPipeline delivery(SyncTarget target) {
         return new SyncPipeline(renderer(), program.validator(), target, program.budget());
+    }
+
+    private static DynamicOptions connectionOptions() {
+        DynamicOptions options = new DynamicOptions();
+        ConnectionFlags.ALL.forEach(flag -> options.add(flag.name(), flag.label(), flag.description()));
+        return options;
     }
 }

@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.command;
 
-import dev.pharos.wire.BuildInfo;
+import dev.pharos.runtime.process.BuildInfo;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package dev.pharos.haproxy.command;
 
-import dev.pharos.client.internal.program.Systemd;
 import dev.pharos.haproxy.files.StateFolder;
 import dev.pharos.haproxy.status.StatusReport;
 import dev.pharos.haproxy.sync.SyncStatus.LastChange;
 import dev.pharos.haproxy.sync.SyncStatus.Problem;
 import dev.pharos.haproxy.sync.Synchronizer.RoundResult;
+import dev.pharos.runtime.process.Systemd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

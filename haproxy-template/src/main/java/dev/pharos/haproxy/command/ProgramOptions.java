@@ -1,9 +1,9 @@
 package dev.pharos.haproxy.command;
 
 import dev.pharos.haproxy.files.ConfigValidator;
+import dev.pharos.haproxy.runtime.Reloader;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions.ServerUpdates;
-import dev.pharos.haproxy.runtime.reload.Reloader;
 import dev.pharos.haproxy.sync.ChildHaproxyTarget;
 import dev.pharos.haproxy.sync.CommandTarget;
 import dev.pharos.haproxy.sync.HaproxyTarget;

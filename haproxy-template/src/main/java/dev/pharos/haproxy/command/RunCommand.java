@@ -1,7 +1,6 @@
 package dev.pharos.haproxy.command;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.internal.program.HttpService;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.haproxy.command.RenderPreview.Preview;
 import dev.pharos.haproxy.files.AtomicFileWriter;
@@ -21,6 +20,7 @@ import dev.pharos.haproxy.sync.SyncStatus.Problem;
 import dev.pharos.haproxy.sync.SyncTarget;
 import dev.pharos.haproxy.sync.Synchronizer;
 import dev.pharos.haproxy.sync.Synchronizer.RoundResult;
+import dev.pharos.runtime.http.HttpService;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.registry;
 
-import dev.pharos.wire.registry.ServiceSettings;
+import dev.pharos.formats.registry.ServiceSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

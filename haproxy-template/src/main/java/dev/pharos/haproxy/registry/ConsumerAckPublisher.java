@@ -4,7 +4,7 @@ import dev.pharos.client.Client;
 import dev.pharos.discovery.internal.ConsumerAckReporter;
 import dev.pharos.discovery.internal.SharedSessions;
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.DiscoveryKeys;
 import java.util.Map;
 
 /**

@@ -1,10 +1,10 @@
 package dev.pharos.haproxy.registry;
 
-import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.discovery.catalog.CatalogBudget;
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.HeapBudget;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.runtime.budget.HeapBudget;
+import dev.pharos.runtime.process.ProgramMetrics;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.Tenant;
 
 /**
  * Divides the heap of {@code haproxy-template}. Every limit that depends on the size of the heap is in this file.
@@ -50,6 +50,6 @@ public final class GeneratorMemoryPlan {
     /** Declares the metrics of the plan. */
     public void addTo(ProgramMetrics metrics) {
         metrics.addMemory(budget);
-        registry.addMetrics(metrics);
+        metrics.addTruncatedServices(registry::truncatedServices);
     }
 }

@@ -1,13 +1,13 @@
 package dev.pharos.haproxy.registry;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.DiscoveryJsonCodec;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceSettings;
+import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.haproxy.registry.RetentionOptions.BelowMinimum;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.registry.DiscoveryJsonCodec;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.ServiceSettings;
-import dev.pharos.wire.registry.SiteShare;
+import dev.pharos.wire.internal.FairBudget.Account;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Locale;

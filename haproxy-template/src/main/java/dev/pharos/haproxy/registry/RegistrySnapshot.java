@@ -1,7 +1,7 @@
 package dev.pharos.haproxy.registry;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.registry.ServiceSettings;
+import dev.pharos.formats.registry.ServiceSettings;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.registry;
 
-import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.pharos.haproxy.registry;
 
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
-import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.DiscoveryKeys;
 import java.util.Optional;
 
 /**

@@ -2,7 +2,7 @@ package dev.pharos.haproxy.registry;
 
 import static java.util.Map.entry;
 
-import dev.pharos.wire.registry.ServiceSettings;
+import dev.pharos.formats.registry.ServiceSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package dev.pharos.haproxy.registry;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.SiteShare;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.SiteShare;
 
 /**
  * The instances of the site that a service would fail over to next. HAProxy has them as backup servers, so it can use

@@ -1,12 +1,12 @@
 package dev.pharos.haproxy.render;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.haproxy.registry.HostResolver;
 import dev.pharos.haproxy.registry.PlainKey;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.registry.SettingTypes;
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.ServiceInstance;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -1,7 +1,7 @@
 package dev.pharos.haproxy.render;
 
+import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.haproxy.registry.SettingTypes;
-import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package dev.pharos.haproxy.render;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.haproxy.registry.SettingTypes;
 import dev.pharos.haproxy.registry.StandbyInstances;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.SiteShare;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -2,7 +2,6 @@ package dev.pharos.haproxy.runtime;
 
 import dev.pharos.haproxy.config.BackendSection;
 import dev.pharos.haproxy.config.ServerLine;
-import dev.pharos.haproxy.runtime.control.ServerState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,10 +2,6 @@ package dev.pharos.haproxy.runtime;
 
 import dev.pharos.haproxy.config.ServerChange;
 import dev.pharos.haproxy.runtime.DrainingServer.AfterDrain;
-import dev.pharos.haproxy.runtime.control.HaproxyWorker;
-import dev.pharos.haproxy.runtime.control.RuntimeCommand;
-import dev.pharos.haproxy.runtime.control.ServerState;
-import dev.pharos.haproxy.runtime.control.ServerStateParser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

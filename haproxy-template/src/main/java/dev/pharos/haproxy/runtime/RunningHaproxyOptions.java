@@ -1,8 +1,5 @@
 package dev.pharos.haproxy.runtime;
 
-import dev.pharos.haproxy.runtime.control.ControlSocket;
-import dev.pharos.haproxy.runtime.control.HaproxyWorker;
-import dev.pharos.haproxy.runtime.reload.Reloader;
 import java.time.Duration;
 
 /**

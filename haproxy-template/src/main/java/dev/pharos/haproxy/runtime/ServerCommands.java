@@ -2,8 +2,7 @@ package dev.pharos.haproxy.runtime;
 
 import dev.pharos.haproxy.config.ServerLine;
 import dev.pharos.haproxy.config.ServerLineOptions;
-import dev.pharos.haproxy.runtime.control.RuntimeCommand;
-import dev.pharos.haproxy.runtime.control.RuntimeCommand.ExpectedResponse;
+import dev.pharos.haproxy.runtime.RuntimeCommand.ExpectedResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

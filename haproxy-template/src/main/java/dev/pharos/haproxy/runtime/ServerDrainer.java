@@ -3,8 +3,6 @@ package dev.pharos.haproxy.runtime;
 import dev.pharos.haproxy.config.ServerChange;
 import dev.pharos.haproxy.config.ServerLine;
 import dev.pharos.haproxy.runtime.DrainingServer.AfterDrain;
-import dev.pharos.haproxy.runtime.control.HaproxyWorker;
-import dev.pharos.haproxy.runtime.control.RuntimeCommand;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,7 +1,6 @@
 package dev.pharos.haproxy.runtime;
 
 import dev.pharos.haproxy.config.ServerChange;
-import dev.pharos.haproxy.runtime.control.RuntimeCommand;
 import java.util.List;
 
 /**

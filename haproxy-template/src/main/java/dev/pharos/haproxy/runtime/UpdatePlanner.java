@@ -2,7 +2,6 @@ package dev.pharos.haproxy.runtime;
 
 import dev.pharos.haproxy.config.ServerChange;
 import dev.pharos.haproxy.config.ServerLine;
-import dev.pharos.haproxy.runtime.control.RuntimeCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

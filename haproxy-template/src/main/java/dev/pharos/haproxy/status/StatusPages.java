@@ -1,9 +1,9 @@
 package dev.pharos.haproxy.status;
 
-import dev.pharos.client.internal.program.HttpService;
-import dev.pharos.client.internal.program.HttpService.Reply;
-import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.haproxy.sync.SyncStatus.LastChange;
+import dev.pharos.runtime.http.HttpService;
+import dev.pharos.runtime.http.HttpService.Reply;
+import dev.pharos.runtime.process.ProgramMetrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;

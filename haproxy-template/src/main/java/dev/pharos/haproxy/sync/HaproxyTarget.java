@@ -3,8 +3,8 @@ package dev.pharos.haproxy.sync;
 import dev.pharos.haproxy.runtime.ApplyResult;
 import dev.pharos.haproxy.runtime.RunningHaproxy;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions;
+import dev.pharos.haproxy.runtime.RuntimeCommand;
 import dev.pharos.haproxy.runtime.UpdatePlan;
-import dev.pharos.haproxy.runtime.control.RuntimeCommand;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package dev.pharos.haproxy.sync;
 
+import dev.pharos.runtime.budget.TokenBucket;
 import java.time.Duration;
 
 /**
@@ -7,12 +8,8 @@ import java.time.Duration;
  * process until its last connection ends. Not thread-safe; the caller passes the time in.
  */
 public final class ReloadRateLimiter {
-    private final int burst;
-    private final long everyNanos;
+    private final TokenBucket reloads;
     private final long gapNanos;
-
-    private double left;
-    private long filled;
     private long taken;
 
     /**
@@ -22,26 +19,19 @@ public final class ReloadRateLimiter {
      * @param every the interval after which another one is allowed, up to the burst
      */
     public ReloadRateLimiter(int burst, Duration every, Duration gap, long now) {
-        this.burst = burst;
-        this.everyNanos = Math.max(1, every.toNanos());
+        this.reloads = new TokenBucket(burst, (double) Math.max(1, every.toNanos()), now);
         this.gapNanos = gap.toNanos();
-        this.left = burst;
-        this.filled = now;
         this.taken = now - gapNanos;
     }
 
     /** Returns how long the next reload has to wait; zero if it is allowed now. */
     public Duration untilNext(long now) {
-        left = Math.min(burst, left + (double) (now - filled) / everyNanos);
-        filled = now;
-        long wait = left >= 1 ? 0 : (long) Math.ceil((1 - left) * everyNanos);
-        return Duration.ofNanos(Math.max(0, Math.max(wait, taken + gapNanos - now)));
+        return Duration.ofNanos(Math.max(reloads.nanosUntil(1, now), taken + gapNanos - now));
     }
 
     /** Records a reload. */
     public void take(long now) {
-        untilNext(now);
-        left--;
+        reloads.take(1, now);
         taken = now;
     }
 }

@@ -1,7 +1,7 @@
 package dev.pharos.haproxy.sync;
 
 import com.codahale.metrics.Counter;
-import dev.pharos.client.internal.program.ProgramMetrics;
+import dev.pharos.runtime.process.ProgramMetrics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.pharos.haproxy.sync;
 
+import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.haproxy.config.Bind;
 import dev.pharos.haproxy.files.AtomicFileWriter;
 import dev.pharos.haproxy.files.Generation;
@@ -17,7 +18,6 @@ import dev.pharos.haproxy.runtime.ApplyResult.Method;
 import dev.pharos.haproxy.runtime.UpdatePlan;
 import dev.pharos.haproxy.sync.SyncStatus.Event;
 import dev.pharos.haproxy.sync.SyncStatus.LastChange;
-import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import java.io.IOException;
 import java.nio.channels.FileLockInterruptionException;
 import java.util.ArrayList;

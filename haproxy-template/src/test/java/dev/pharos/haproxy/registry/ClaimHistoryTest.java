@@ -3,10 +3,10 @@ package dev.pharos.haproxy.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
+import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.wire.registry.DiscoveryKeys;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Semaphore;

@@ -5,7 +5,7 @@ import static dev.pharos.haproxy.TestSnapshots.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

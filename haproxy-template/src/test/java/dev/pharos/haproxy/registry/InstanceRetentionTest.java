@@ -5,9 +5,9 @@ import static dev.pharos.haproxy.TestSnapshots.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.haproxy.TestSnapshots;
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.internal.FairBudget;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

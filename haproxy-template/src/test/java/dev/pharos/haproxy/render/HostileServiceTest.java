@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.DiscoveryJsonCodec;
+import dev.pharos.formats.registry.MalformedValueException;
 import dev.pharos.haproxy.config.Bind;
 import dev.pharos.haproxy.config.ConfigSection;
 import dev.pharos.haproxy.config.HaproxyConfig;
@@ -18,8 +20,6 @@ import dev.pharos.haproxy.registry.Claim;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.rig.RealHaproxy;
 import dev.pharos.testkit.selection.Campaigns;
-import dev.pharos.wire.registry.DiscoveryJsonCodec;
-import dev.pharos.wire.registry.MalformedValueException;
 import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.util.ArrayList;

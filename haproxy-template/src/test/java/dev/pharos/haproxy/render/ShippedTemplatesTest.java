@@ -5,12 +5,12 @@ import static dev.pharos.haproxy.TestSnapshots.members;
 import static dev.pharos.haproxy.TestSnapshots.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.haproxy.TestSnapshots;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.rig.RealHaproxy;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.ServiceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

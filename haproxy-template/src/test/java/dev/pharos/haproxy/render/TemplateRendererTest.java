@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.haproxy.TestSnapshots;
 import dev.pharos.haproxy.registry.PlainKey;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

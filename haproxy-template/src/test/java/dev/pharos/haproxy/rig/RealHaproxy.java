@@ -2,7 +2,7 @@ package dev.pharos.haproxy.rig;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.haproxy.runtime.control.ControlSocket;
+import dev.pharos.haproxy.runtime.ControlSocket;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.pharos.haproxy.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.client.internal.program.HttpService;
 import dev.pharos.haproxy.sync.SyncStatus;
+import dev.pharos.runtime.http.HttpService;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

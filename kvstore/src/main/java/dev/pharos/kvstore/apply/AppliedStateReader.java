@@ -21,7 +21,7 @@ import dev.pharos.raft.codec.ProtoReader;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.statemachine.StateMachine.AppliedState;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.authpb.Role;
 import dev.pharos.wire.proto.authpb.User;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;

@@ -2,7 +2,7 @@ package dev.pharos.kvstore.apply;
 
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.lease.StoredLease;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseCheckpoint;
 import dev.pharos.wire.proto.etcdserverpb.LeaseCheckpointRequest;

@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.auth;
 
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 
 /**
  * The client that has caused a write. It accompanies the write from the API that received it to the Raft proposal, also

@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.cluster;
 
-import dev.pharos.wire.internal.text.GoStrings;
+import dev.pharos.wire.internal.GoStrings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.pharos.kvstore.datadir;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Membership;
-import dev.pharos.raft.storage.record.LogIdentity;
+import dev.pharos.raft.storage.LogIdentity;
 import java.util.List;
 
 /** The content of a data directory at startup. */

@@ -11,7 +11,7 @@ import dev.pharos.raft.codec.MembershipChangeCodec;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.Snapshot;
-import dev.pharos.raft.storage.snapshot.SnapshotStore;
+import dev.pharos.raft.storage.SnapshotStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package dev.pharos.kvstore.failpoint;
 
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -105,7 +104,23 @@ public enum Failpoint {
     /** Null while disabled. */
     // A mutable field in an enum, because test tools enable the failpoints of a running process.
     @SuppressWarnings("ImmutableEnumChecker")
-    private volatile @Nullable FailpointActionChain actions;
+    private volatile @Nullable Action action;
+
+    /** What an enabled failpoint does to the thread that hits it. */
+    public interface Action {
+        /** Returns the value for {@link Failpoint#evaluate}, if there is one. */
+        Optional<String> execute(Failpoint failpoint);
+    }
+
+    /** Controls the failpoints of a process from outside. Only the jar pharos-failpoints provides this service. */
+    public interface Controller {
+        /**
+         * Applies the environment variables of gofail.
+         *
+         * @throws IllegalArgumentException if a variable is malformed
+         */
+        void start(Map<String, String> environment) throws InterruptedException;
+    }
 
     Failpoint(String label) {
         this.label = label;
@@ -126,7 +141,7 @@ public enum Failpoint {
 
     /** Executes the enabled action, if there is one: ends the process or waits. A value to return is ignored. */
     public void hit() {
-        FailpointActionChain current = actions;
+        Action current = action;
         if (current != null) {
             Optional<String> ignored = current.execute(this);
         }
@@ -136,32 +151,28 @@ public enum Failpoint {
      * Like {@link #hit}, for places that can handle a failure: returns the text of an enabled {@code return} action.
      */
     public Optional<String> evaluate() {
-        FailpointActionChain current = actions;
+        Action current = action;
         return current == null ? Optional.empty() : current.execute(this);
     }
 
-    /**
-     * Enables this failpoint and resets its counters.
-     *
-     * @throws InvalidFailpointTermException if the term is malformed; the failpoint is unchanged then
-     */
-    public void enable(String term) {
-        actions = FailpointActionChain.parse(term);
+    public void enable(Action action) {
+        this.action = action;
     }
 
     /** Lets a test in this process run its own code at each hit, for example to wait for a signal. */
     public void enable(Runnable code) {
-        actions = new FailpointActionChain(
-                "run", List.of(new FailpointActionChain.Link(List.of(), new FailpointAction.Run(code))));
+        action = failpoint -> {
+            code.run();
+            return Optional.empty();
+        };
     }
 
     public void disable() {
-        actions = null;
+        action = null;
     }
 
-    /** Returns the term, or an empty text if disabled. */
-    public String term() {
-        FailpointActionChain current = actions;
-        return current == null ? "" : current.text();
+    /** Returns the action; empty while the failpoint is disabled. */
+    public Optional<Action> action() {
+        return Optional.ofNullable(action);
     }
 }

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.lease;
 
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

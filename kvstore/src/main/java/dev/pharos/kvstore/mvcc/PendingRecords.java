@@ -2,7 +2,6 @@ package dev.pharos.kvstore.mvcc;
 
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.Event.SubRevision;
-import dev.pharos.kvstore.mvcc.read.RecordLookup;
 import dev.pharos.kvstore.mvcc.record.EventList;
 import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.wire.value.Bytes;

@@ -2,7 +2,6 @@ package dev.pharos.kvstore.mvcc;
 
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeResult;
-import dev.pharos.kvstore.mvcc.read.ReadSnapshot;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

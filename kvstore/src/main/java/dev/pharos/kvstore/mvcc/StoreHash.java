@@ -8,7 +8,6 @@ import dev.pharos.kvstore.backend.BackendSnapshot;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.mvcc.read.RangeReader;
 import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import dev.pharos.wire.error.EtcdError;

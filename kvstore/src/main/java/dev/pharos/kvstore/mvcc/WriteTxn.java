@@ -6,7 +6,6 @@ import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeResult;
-import dev.pharos.kvstore.mvcc.read.RangeReader;
 import dev.pharos.raft.check.Invariant;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;

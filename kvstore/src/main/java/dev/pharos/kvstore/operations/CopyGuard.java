@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.operations;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Caller;
@@ -11,7 +12,6 @@ import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
-import dev.pharos.wire.registry.SiteKeys;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;

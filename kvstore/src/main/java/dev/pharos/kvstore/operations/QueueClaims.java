@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.operations;
 
+import dev.pharos.formats.internal.QueueFolders;
 import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.IndexEntry;
@@ -9,7 +10,6 @@ import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.Multiplexing;
-import dev.pharos.wire.internal.QueueFolders;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.Compare.CompareTarget;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;

@@ -8,7 +8,7 @@ import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.SpaceReserve.Space;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;

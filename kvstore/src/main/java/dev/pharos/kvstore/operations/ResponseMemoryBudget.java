@@ -2,9 +2,9 @@ package dev.pharos.kvstore.operations;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,12 +1,14 @@
 package dev.pharos.kvstore.quota;
 
+import dev.pharos.wire.error.ErrorExplanation;
+import dev.pharos.formats.internal.Quota;
+import dev.pharos.formats.internal.Quota.Kind;
+import dev.pharos.formats.internal.Quota.Limit;
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.mvcc.ReadView;
-import dev.pharos.wire.internal.budget.Quota;
-import dev.pharos.wire.internal.budget.Quota.Kind;
-import dev.pharos.wire.internal.budget.Quota.Limit;
+import dev.pharos.runtime.budget.TokenBucket;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
@@ -26,10 +28,10 @@ final class QuotaAccount {
     /** A transaction whose condition fails looks like a cleanup, too. */
     private static final int MAX_CLEANUPS_PER_SECOND = 200;
 
-    private final TokenBucket cleanups = new TokenBucket();
+    private final Rate cleanups = new Rate();
     private volatile Quota quota;
-    private final TokenBucket writes = new TokenBucket();
-    private final TokenBucket writtenBytes = new TokenBucket();
+    private final Rate writes = new Rate();
+    private final Rate writtenBytes = new Rate();
 
     /** For a prefix with a limit of leases: those that have a key in it, or had one at the last count. */
     private final Set<Long> leases = new HashSet<>();
@@ -50,6 +52,33 @@ final class QuotaAccount {
     record Demand(long writtenBytes, long newBytes, long newKeys, long grants, Set<Long> attached) {
         Demand writingAtLeast(long bytes) {
             return new Demand(Math.max(writtenBytes, bytes), newBytes, newKeys, grants, attached);
+        }
+    }
+
+    /** A rate limit that allows a burst of one second. A larger cost is allowed too, and leaves a debt. */
+    static final class Rate {
+        /** Each member may have allowed a large cost at the same moment. */
+        private static final int MAX_MEMBERS = 7;
+
+        private long perSecond;
+        private TokenBucket bucket = new TokenBucket(0, Double.POSITIVE_INFINITY, 0);
+
+        /** A new rate starts without a debt. */
+        void setRate(long newPerSecond, long nowNanos) {
+            if (newPerSecond != perSecond) {
+                perSecond = newPerSecond;
+                bucket = new TokenBucket((double) perSecond, 1e9 / (double) perSecond, nowNanos);
+            }
+        }
+
+        boolean has(long cost, long nowNanos) {
+            return cost == 0 || (perSecond > 0 && bucket.available(nowNanos) >= (double) Math.min(cost, perSecond));
+        }
+
+        /** The debt is bounded, because a member that catches up counts minutes of writes at once. */
+        void take(long cost, long nowNanos) {
+            double room = bucket.available(nowNanos) + (double) Math.max(perSecond, MAX_MEMBERS * cost);
+            bucket.take(Math.max(0, Math.min((double) cost, room)), nowNanos);
         }
     }
 
@@ -99,7 +128,7 @@ final class QuotaAccount {
                 quota.limits().containsKey(Limit.BYTES) || quota.limits().containsKey(Limit.KEYS);
         if (limitsStore && v2Bytes > 0) {
             throw Status.RESOURCE_EXHAUSTED
-                    .withDescription(Quota.EXCEEDED + quota.subject()
+                    .withDescription(ErrorExplanation.QUOTA_EXCEEDED + quota.subject()
                             + " has a limit for bytes or keys, which cannot be counted for the v2 API; use the v3 API")
                     .asRuntimeException();
         }

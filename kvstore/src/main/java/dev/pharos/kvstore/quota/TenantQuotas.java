@@ -1,5 +1,8 @@
 package dev.pharos.kvstore.quota;
 
+import dev.pharos.formats.internal.Quota;
+import dev.pharos.formats.internal.Quota.Limit;
+import dev.pharos.formats.internal.Quota.Subject;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.model.ChangeBatch;
@@ -9,15 +12,12 @@ import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.PrefixMap;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.mvcc.RangeScan;
 import dev.pharos.kvstore.mvcc.ReadView;
-import dev.pharos.kvstore.mvcc.read.RangeScan;
 import dev.pharos.kvstore.proposal.RequestIdGenerator;
 import dev.pharos.kvstore.quota.QuotaAccount.Demand;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.budget.Quota;
-import dev.pharos.wire.internal.budget.Quota.Limit;
-import dev.pharos.wire.internal.budget.Quota.Subject;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.value.Bytes;

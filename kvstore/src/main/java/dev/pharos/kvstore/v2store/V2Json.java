@@ -2,7 +2,7 @@ package dev.pharos.kvstore.v2store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.pharos.wire.internal.text.JsonEscaping;
+import dev.pharos.runtime.text.JsonEscaping;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.V2MembershipJson;
-import dev.pharos.wire.internal.text.JsonEscaping;
+import dev.pharos.runtime.text.JsonEscaping;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

@@ -1,19 +1,16 @@
 package dev.pharos.kvstore.watch;
 
+import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.model.ChangeBatchListener;
 import dev.pharos.kvstore.model.EventHistory;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.watch.delivery.WatchEngine;
-import dev.pharos.kvstore.watch.event.AsyncHistoryReader;
-import dev.pharos.kvstore.watch.event.ChangeBatchQueue;
-import dev.pharos.kvstore.watch.event.ChangeBatchQueue.PendingBatches;
+import dev.pharos.kvstore.watch.ChangeBatchQueue.PendingBatches;
 import dev.pharos.kvstore.watch.protocol.OpenWatches;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchSink;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.value.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

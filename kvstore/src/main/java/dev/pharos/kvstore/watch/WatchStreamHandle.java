@@ -1,7 +1,5 @@
 package dev.pharos.kvstore.watch;
 
-import dev.pharos.kvstore.watch.delivery.WatchEngine;
-import dev.pharos.kvstore.watch.delivery.WatchStreamState;
 import dev.pharos.kvstore.watch.protocol.WatchMessage;
 import dev.pharos.kvstore.watch.protocol.WatchSink;
 import dev.pharos.kvstore.watch.protocol.WatchSpec;

@@ -1,6 +1,5 @@
 package dev.pharos.kvstore.watch;
 
-import dev.pharos.kvstore.watch.delivery.WatchEngine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,8 +13,8 @@ import dev.pharos.raft.statemachine.ProposalResults;
 import dev.pharos.raft.statemachine.SnapshotImage;
 import dev.pharos.raft.statemachine.StateMachine;
 import dev.pharos.raft.storage.MemberStorage;
+import dev.pharos.raft.storage.WalOptions;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
-import dev.pharos.raft.storage.wal.WalOptions;
 import dev.pharos.raft.transport.Transport;
 import java.time.Duration;
 

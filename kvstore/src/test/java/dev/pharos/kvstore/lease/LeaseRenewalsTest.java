@@ -2,6 +2,7 @@ package dev.pharos.kvstore.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.lease.LeaseOptions.Checkpoints;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -88,10 +89,11 @@ class LeaseRenewalsTest {
         book.grant(1, 1000);
         book.checkpoint(1, 400);
         book.promote(EXTENSION, 7);
-        point.enable("1*return(\"first\")->return(\"second\")");
+        AtomicInteger hits = new AtomicInteger();
+        point.enable(() -> hits.incrementAndGet());
         try {
             assertThat(renew(1)).isNotDone();
-            assertThat(point.evaluate()).as("the first hit was the renewal's").contains("second");
+            assertThat(hits).hasValue(1);
         } finally {
             point.disable();
         }

@@ -13,8 +13,6 @@ import dev.pharos.kvstore.model.EventHistory.Page;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeResult;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.mvcc.read.RangeScan;
-import dev.pharos.kvstore.mvcc.read.RangeSize;
 import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.error.EtcdError;

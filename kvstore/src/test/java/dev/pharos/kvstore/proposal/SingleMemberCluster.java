@@ -34,7 +34,7 @@ import dev.pharos.raft.node.NodeOptions;
 import dev.pharos.raft.node.NodeOptions.SnapshotPolicy;
 import dev.pharos.raft.node.RaftNode;
 import dev.pharos.raft.storage.MemberStorage;
-import dev.pharos.raft.storage.wal.WalOptions;
+import dev.pharos.raft.storage.WalOptions;
 import dev.pharos.raft.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;

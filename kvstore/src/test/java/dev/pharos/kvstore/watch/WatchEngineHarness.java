@@ -1,10 +1,6 @@
 package dev.pharos.kvstore.watch;
 
 import dev.pharos.kvstore.model.ChangeBatch;
-import dev.pharos.kvstore.watch.delivery.WatchEngine;
-import dev.pharos.kvstore.watch.delivery.WatchStreamState;
-import dev.pharos.kvstore.watch.event.AsyncHistoryReader;
-import dev.pharos.kvstore.watch.event.ChangeBatchQueue;
 import dev.pharos.kvstore.watch.protocol.WatchFlag;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;

@@ -18,7 +18,7 @@ import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayList;

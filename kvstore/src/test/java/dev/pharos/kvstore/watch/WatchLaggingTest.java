@@ -6,7 +6,6 @@ import static dev.pharos.kvstore.watch.WatchEngineHarness.since;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.watch.WatchEngineHarness.Client;
-import dev.pharos.kvstore.watch.event.ChangeBatchQueue;
 import dev.pharos.kvstore.watch.protocol.WatchFlag;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;

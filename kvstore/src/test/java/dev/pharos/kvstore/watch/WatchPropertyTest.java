@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.kvstore.watch.MemoryHistory.Change;
 import dev.pharos.kvstore.watch.WatchEngineHarness.Client;
 import dev.pharos.kvstore.watch.WatchValidator.Watched;
-import dev.pharos.kvstore.watch.event.ChangeBatchQueue;
 import dev.pharos.kvstore.watch.protocol.WatchFlag;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;

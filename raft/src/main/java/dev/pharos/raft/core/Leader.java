@@ -21,8 +21,6 @@ import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.model.RaftMessage.ReadIndexRequest;
 import dev.pharos.raft.model.RaftMessage.TransferLeader;
 import dev.pharos.raft.model.RoleName;
-import dev.pharos.raft.replication.Progress;
-import dev.pharos.raft.replication.ProgressTracker;
 import java.util.List;
 import java.util.Optional;
 

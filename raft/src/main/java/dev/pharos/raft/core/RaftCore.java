@@ -17,7 +17,6 @@ import dev.pharos.raft.model.RaftOptions.PreVote;
 import dev.pharos.raft.model.ReadMode;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.model.Snapshot;
-import dev.pharos.raft.replication.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

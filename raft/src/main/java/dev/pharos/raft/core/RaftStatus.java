@@ -3,7 +3,6 @@ package dev.pharos.raft.core;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.RoleName;
-import dev.pharos.raft.replication.ProgressMode;
 import java.util.List;
 
 /**

@@ -11,9 +11,6 @@ import dev.pharos.raft.model.RaftMessage.Append;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.model.Snapshot;
-import dev.pharos.raft.replication.Progress;
-import dev.pharos.raft.replication.ProgressMode;
-import dev.pharos.raft.replication.ProgressTracker;
 import java.util.List;
 
 /**

@@ -9,8 +9,8 @@ import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.MembershipChange.StepKind;
 import dev.pharos.raft.quorum.MembershipChanger;
 import dev.pharos.raft.statemachine.StateMachine.AppliedState;
-import dev.pharos.raft.storage.recovery.RecoveredLog;
-import dev.pharos.raft.storage.wal.WalWrite;
+import dev.pharos.raft.storage.RecoveredLog;
+import dev.pharos.raft.storage.WalWrite;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,8 +5,8 @@ import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryType;
 import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.MembershipChange;
-import dev.pharos.raft.storage.recovery.RecoveredLog;
-import dev.pharos.raft.storage.wal.WalWrite;
+import dev.pharos.raft.storage.RecoveredLog;
+import dev.pharos.raft.storage.WalWrite;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package dev.pharos.raft.node;
 
 import dev.pharos.raft.core.Ready.DiskReadRequest;
 import dev.pharos.raft.model.Entry;
-import dev.pharos.raft.storage.reader.WalEntryReader;
+import dev.pharos.raft.storage.WalEntryReader;
 import java.util.List;
 
 /** Reads entries from disk for lagging members. If they can't be read, the member gets a snapshot. */

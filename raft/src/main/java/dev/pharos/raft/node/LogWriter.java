@@ -2,9 +2,9 @@ package dev.pharos.raft.node;
 
 import dev.pharos.raft.core.Ready.Write;
 import dev.pharos.raft.statemachine.RaftObserver;
-import dev.pharos.raft.storage.record.SnapshotMarker;
-import dev.pharos.raft.storage.wal.WalWrite;
-import dev.pharos.raft.storage.wal.WriteAheadLog;
+import dev.pharos.raft.storage.SnapshotMarker;
+import dev.pharos.raft.storage.WalWrite;
+import dev.pharos.raft.storage.WriteAheadLog;
 import dev.pharos.raft.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.node.SnapshotCoordinator.Borrowed;
 import dev.pharos.raft.statemachine.StateMachine;
 import dev.pharos.raft.statemachine.StateMachine.AppliedState;
-import dev.pharos.raft.storage.recovery.RecoveredLog;
+import dev.pharos.raft.storage.RecoveredLog;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 

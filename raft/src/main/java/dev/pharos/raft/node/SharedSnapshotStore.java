@@ -2,7 +2,7 @@ package dev.pharos.raft.node;
 
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Snapshot;
-import dev.pharos.raft.storage.snapshot.SnapshotStore;
+import dev.pharos.raft.storage.SnapshotStore;
 import java.util.List;
 import java.util.Optional;
 

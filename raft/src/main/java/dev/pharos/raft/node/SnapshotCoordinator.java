@@ -6,7 +6,7 @@ import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.statemachine.SnapshotImage;
 import dev.pharos.raft.statemachine.StateMachine;
-import dev.pharos.raft.storage.record.SnapshotMarker;
+import dev.pharos.raft.storage.SnapshotMarker;
 import dev.pharos.raft.transport.Transport;
 import dev.pharos.raft.transport.Transport.SnapshotDelivery;
 import java.util.Optional;

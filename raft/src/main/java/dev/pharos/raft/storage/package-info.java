@@ -1,8 +1,8 @@
 /**
- * The entry point of the storage: {@link dev.pharos.raft.storage.MemberStorage} opens or creates everything that a
- * member has on disk.
+ * What a member has on disk: the {@link WriteAheadLog} and the {@link SnapshotStore}. {@link MemberStorage} opens
+ * both, and {@link WalRecovery} checks and repairs an existing log first.
  *
- * <p>Threads: the one that starts and stops the member.
+ * <p>Threads: the log writer owns the log. Spare segments are filled on an executor and handed over under a lock.
  */
 @NullMarked
 package dev.pharos.raft.storage;

@@ -17,7 +17,6 @@ import dev.pharos.raft.model.RaftEvent.TransferAbandoned;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftOptions.Flow;
 import dev.pharos.raft.model.RoleName;
-import dev.pharos.raft.replication.ProgressMode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

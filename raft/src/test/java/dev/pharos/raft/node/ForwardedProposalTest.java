@@ -13,7 +13,7 @@ import dev.pharos.raft.model.MembershipChange.StepKind;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.storage.MemberStorage;
-import dev.pharos.raft.storage.wal.WalOptions;
+import dev.pharos.raft.storage.WalOptions;
 import dev.pharos.raft.transport.MemoryNetwork;
 import java.nio.file.Path;
 import java.time.Duration;

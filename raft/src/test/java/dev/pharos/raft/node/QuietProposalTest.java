@@ -7,7 +7,7 @@ import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.MembershipChange.StepKind;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.storage.MemberStorage;
-import dev.pharos.raft.storage.wal.WalOptions;
+import dev.pharos.raft.storage.WalOptions;
 import dev.pharos.raft.transport.MemoryNetwork;
 import dev.pharos.testkit.await.Await;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.internal.retry.Timeouts;
-import dev.pharos.wire.internal.text.DurationText;
+import dev.pharos.wire.internal.DurationText;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.Objects;

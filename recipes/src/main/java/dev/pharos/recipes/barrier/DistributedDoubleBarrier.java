@@ -6,7 +6,7 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
-import dev.pharos.wire.internal.text.DurationText;
+import dev.pharos.wire.internal.DurationText;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.pharos.recipes.config;
 
+import dev.pharos.formats.internal.config.ConfigEntry;
+import dev.pharos.formats.internal.config.ConfigFormat;
+import dev.pharos.formats.internal.config.InvalidConfigException;
 import dev.pharos.recipes.internal.config.ConfigScope;
-import dev.pharos.wire.internal.config.ConfigEntry;
-import dev.pharos.wire.internal.config.ConfigFormat;
-import dev.pharos.wire.internal.config.InvalidConfigException;
-import dev.pharos.wire.internal.text.GoDuration;
+import dev.pharos.wire.internal.GoDuration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,11 +2,11 @@ package dev.pharos.recipes.config;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.formats.internal.config.ConfigEntry;
+import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.InvalidConfigException;
 import dev.pharos.recipes.internal.config.ConfigFollower;
 import dev.pharos.recipes.internal.config.ConfigScope;
-import dev.pharos.wire.internal.config.ConfigEntry;
-import dev.pharos.wire.internal.config.ConfigFolder;
-import dev.pharos.wire.internal.config.InvalidConfigException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

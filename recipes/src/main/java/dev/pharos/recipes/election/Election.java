@@ -10,7 +10,7 @@ import dev.pharos.recipes.internal.contention.WaitLimit;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
-import dev.pharos.wire.internal.text.DurationText;
+import dev.pharos.wire.internal.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.queue;
 
-import dev.pharos.wire.internal.QueueFolders;
+import dev.pharos.formats.internal.QueueFolders;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.HexFormat;

@@ -1,5 +1,6 @@
 package dev.pharos.recipes.faults;
 
+import dev.pharos.failpoints.Gofail;
 import dev.pharos.client.Client;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.kvstore.failpoint.Failpoint;
@@ -83,7 +84,7 @@ final class FaultInjectionRun implements AutoCloseable {
 
     private void runAll(int times) throws InterruptedException {
         // Locks are handed over before their release is committed, so a slow disk lets more faults hit in between.
-        Failpoint.WAL_BEFORE_SYNC.enable("sleep(2)");
+        Gofail.enable(Failpoint.WAL_BEFORE_SYNC, "sleep(2)");
         workers.forEach(WorkloadThread::start);
         awaitProgress();
         List<Fault> faults = new ArrayList<>();

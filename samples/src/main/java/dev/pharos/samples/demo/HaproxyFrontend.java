@@ -1,10 +1,10 @@
 package dev.pharos.samples.demo;
 
 import dev.pharos.discovery.DiscoveryClient;
-import dev.pharos.haproxy.runtime.control.ControlSocket;
+import dev.pharos.formats.registry.ServiceSettings;
+import dev.pharos.haproxy.runtime.ControlSocket;
 import dev.pharos.samples.demo.ChildProcessMain.Part;
 import dev.pharos.samples.shop.ShopClient;
-import dev.pharos.wire.registry.ServiceSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package dev.pharos.samples.demo;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

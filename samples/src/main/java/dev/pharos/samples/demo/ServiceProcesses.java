@@ -1,8 +1,8 @@
 package dev.pharos.samples.demo;
 
 import dev.pharos.discovery.catalog.ServiceView;
+import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.samples.demo.ChildProcessMain.Part;
-import dev.pharos.wire.registry.ServiceInstance;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.pharos.samples.demo;
 
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

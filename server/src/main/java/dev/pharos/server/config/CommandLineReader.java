@@ -1,6 +1,6 @@
 package dev.pharos.server.config;
 
-import dev.pharos.wire.internal.text.GoStrings;
+import dev.pharos.wire.internal.GoStrings;
 import java.util.List;
 
 /** Reads command-line arguments by the rules of Go's {@code flag} package. */

@@ -1,6 +1,6 @@
 package dev.pharos.server.config;
 
-import dev.pharos.wire.internal.text.GoStrings;
+import dev.pharos.wire.internal.GoStrings;
 import java.time.Duration;
 
 /**

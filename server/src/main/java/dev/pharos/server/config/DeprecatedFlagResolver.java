@@ -1,7 +1,7 @@
 package dev.pharos.server.config;
 
 import dev.pharos.server.observation.log.LogField;
-import dev.pharos.wire.internal.text.GoStrings;
+import dev.pharos.wire.internal.GoStrings;
 import java.util.List;
 
 /**

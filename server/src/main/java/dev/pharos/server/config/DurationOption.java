@@ -1,7 +1,7 @@
 package dev.pharos.server.config;
 
-import dev.pharos.wire.internal.text.GoDuration;
-import dev.pharos.wire.internal.text.GoStrings;
+import dev.pharos.wire.internal.GoDuration;
+import dev.pharos.wire.internal.GoStrings;
 import java.time.Duration;
 
 /** Parses the value of an option as a {@link GoDuration}. All invalid values get the same message. */

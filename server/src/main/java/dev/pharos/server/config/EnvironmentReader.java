@@ -2,7 +2,7 @@ package dev.pharos.server.config;
 
 import dev.pharos.server.observation.log.LogField;
 import dev.pharos.server.observation.log.LogLevel;
-import dev.pharos.wire.internal.text.GoStrings;
+import dev.pharos.wire.internal.GoStrings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.pharos.server.config;
 
-import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.DiscoveryKeys;
 import java.util.List;
 
 /**

@@ -4,7 +4,7 @@ import dev.pharos.server.observation.log.LogFormat;
 import dev.pharos.server.observation.log.LogLevel;
 import dev.pharos.server.observation.log.LogOptions;
 import dev.pharos.server.observation.log.LogRotation;
-import dev.pharos.wire.internal.text.GoStrings;
+import dev.pharos.wire.internal.GoStrings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.pharos.server.config;
 
 import dev.pharos.kvstore.cluster.ServerUrl;
-import dev.pharos.wire.internal.text.GoDuration;
-import dev.pharos.wire.internal.text.GoStrings;
+import dev.pharos.wire.internal.GoDuration;
+import dev.pharos.wire.internal.GoStrings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.pharos.server.config;
 
+import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.server.config.HttpOptions.MetricsDetail;
 import dev.pharos.server.config.SecurityOptions.AuthOptions;
 import dev.pharos.server.config.SecurityOptions.TlsCallers;
@@ -10,8 +11,7 @@ import dev.pharos.server.config.ServiceOptions.RequestLimits;
 import dev.pharos.server.config.ServiceOptions.SocketOptions;
 import dev.pharos.server.observation.log.LogField;
 import dev.pharos.server.observation.log.LogRotation;
-import dev.pharos.wire.internal.text.GoDuration;
-import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.internal.GoDuration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

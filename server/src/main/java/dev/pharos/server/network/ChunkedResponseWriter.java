@@ -3,7 +3,7 @@ package dev.pharos.server.network;
 import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.ExponentialBackoff;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.internal.FairBudget.Account;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;

@@ -3,7 +3,7 @@ package dev.pharos.server.network;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import dev.pharos.server.network.limits.ConnectionActivity;
-import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.FairBudget;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler.Sharable;

@@ -1,6 +1,6 @@
 package dev.pharos.server.network;
 
-import dev.pharos.wire.internal.budget.FairReadHandler;
+import dev.pharos.runtime.budget.FairReadHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiator;

@@ -1,7 +1,7 @@
 package dev.pharos.server.network;
 
+import dev.pharos.runtime.budget.FairReadHandler;
 import dev.pharos.server.observation.log.LogThrottle;
-import dev.pharos.wire.internal.budget.FairReadHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Error;

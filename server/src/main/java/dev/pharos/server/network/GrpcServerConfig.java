@@ -1,6 +1,6 @@
 package dev.pharos.server.network;
 
-import dev.pharos.wire.internal.budget.FairExecutor;
+import dev.pharos.runtime.budget.FairExecutor;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;

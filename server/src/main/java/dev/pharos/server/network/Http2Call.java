@@ -1,11 +1,11 @@
 package dev.pharos.server.network;
 
+import dev.pharos.runtime.budget.ChargedCall;
+import dev.pharos.runtime.budget.FairReadHandler;
 import dev.pharos.server.network.limits.ConnectionActivity;
-import dev.pharos.wire.internal.budget.ChargedCall;
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.internal.budget.FairReadHandler;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Tenant;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;

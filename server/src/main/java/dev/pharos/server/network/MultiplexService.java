@@ -1,8 +1,8 @@
 package dev.pharos.server.network;
 
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.Rpc;
-import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.proto.pharospb.AnswerBatch;
 import dev.pharos.wire.proto.pharospb.CallBatch;
 import dev.pharos.wire.proto.pharospb.CallsGrpc;

@@ -2,7 +2,7 @@ package dev.pharos.server.network;
 
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.internal.FairBudget.Account;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.KnownLength;

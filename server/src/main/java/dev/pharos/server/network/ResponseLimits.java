@@ -1,8 +1,8 @@
 package dev.pharos.server.network;
 
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.FairExecutor;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.runtime.budget.FairExecutor;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.Tenant;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 

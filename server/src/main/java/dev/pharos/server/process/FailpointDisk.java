@@ -1,12 +1,12 @@
 package dev.pharos.server.process;
 
 import dev.pharos.kvstore.failpoint.Failpoint;
+import dev.pharos.raft.storage.SegmentRetention;
+import dev.pharos.raft.storage.WalOptions;
 import dev.pharos.raft.storage.disk.Disk;
 import dev.pharos.raft.storage.disk.DiskFile;
 import dev.pharos.raft.storage.disk.DiskLock;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
-import dev.pharos.raft.storage.wal.SegmentRetention;
-import dev.pharos.raft.storage.wal.WalOptions;
 import dev.pharos.server.config.StorageOptions.Durability;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import com.google.gson.JsonPrimitive;
 import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.server.observation.log.ServerLog;
-import dev.pharos.wire.internal.text.GoDuration;
+import dev.pharos.wire.internal.GoDuration;
 import dev.pharos.wire.internal.tls.ReloadingFiles;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.pharos.server.security;
 
+import dev.pharos.runtime.budget.TokenBucket;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -15,20 +16,19 @@ final class LoginThrottle {
     private static final Duration MAX_DELAY = Duration.ofSeconds(3);
     private static final int MAX_SOURCES = 10_000;
 
-    private final long intervalNanos;
-    private final long burstNanos;
+    private final int burst;
+    private final Duration interval;
     private final LongSupplier nanoClock;
 
-    /** When each source's bucket will be full again. */
-    private final Cache<String, Long> fullAtNanos = Caffeine.newBuilder()
+    private final Cache<String, TokenBucket> buckets = Caffeine.newBuilder()
             .maximumSize(MAX_SOURCES)
             .executor(Runnable::run)
             .build();
 
     /** Allows {@code burst} failures at once, and then one per interval. */
     LoginThrottle(int burst, Duration interval, LongSupplier nanoClock) {
-        this.intervalNanos = interval.toNanos();
-        this.burstNanos = burst * intervalNanos;
+        this.burst = burst;
+        this.interval = interval;
         this.nanoClock = nanoClock;
     }
 
@@ -39,17 +39,21 @@ final class LoginThrottle {
      */
     synchronized long charge(String source) {
         long now = nanoClock.getAsLong();
-        long debt = Math.max(0, fullAtNanos.asMap().getOrDefault(source, now) - now) + intervalNanos;
-        if (debt - burstNanos > MAX_DELAY.toNanos()) {
+        TokenBucket bucket = buckets.get(source, first -> new TokenBucket(burst, (double) interval.toNanos(), now));
+        long delay = bucket.nanosUntil(1, now);
+        if (delay > MAX_DELAY.toNanos()) {
             throw new RequestRejectedException(
                     EtcdError.TOO_MANY_REQUESTS,
                     "too many failed logins from this address; try again in a few seconds");
         }
-        fullAtNanos.put(source, now + debt);
-        return Math.max(0, debt - burstNanos);
+        bucket.take(1, now);
+        return delay;
     }
 
     synchronized void refund(String source) {
-        fullAtNanos.asMap().computeIfPresent(source, (same, at) -> at - intervalNanos);
+        TokenBucket bucket = buckets.getIfPresent(source);
+        if (bucket != null) {
+            bucket.take(-1, nanoClock.getAsLong());
+        }
     }
 }

@@ -1,7 +1,7 @@
 package dev.pharos.server.security;
 
+import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.server.blackbox.Connection;
-import dev.pharos.wire.internal.tls.CertificateAuthority;
 import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.JdkSslContext;

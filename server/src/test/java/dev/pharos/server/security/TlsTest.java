@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.server.blackbox.Connection;
-import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.config.ConfigReader;
 import dev.pharos.server.config.ConfigResult;
 import dev.pharos.server.config.ServerOptions;
@@ -18,7 +19,6 @@ import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.tls.TestCertificate;
-import dev.pharos.wire.internal.tls.CertificateAuthority;
 import dev.pharos.wire.internal.tls.PemFiles;
 import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;

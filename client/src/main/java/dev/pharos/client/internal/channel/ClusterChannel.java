@@ -1,7 +1,7 @@
 package dev.pharos.client.internal.channel;
 
+import dev.pharos.client.internal.IncompatibleLibraryError;
 import dev.pharos.client.internal.channel.ConnectionAcquisition.AuthenticatedConnection;
-import dev.pharos.client.internal.classpath.IncompatibleLibraryError;
 import dev.pharos.client.internal.failover.ActiveEndpoint;
 import dev.pharos.client.internal.failover.FailoverContext;
 import dev.pharos.client.internal.failover.RankedEndpoints;

@@ -2,8 +2,8 @@ package dev.pharos.client.internal.watch;
 
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import io.grpc.Status;
 import java.util.Optional;
@@ -67,7 +67,7 @@ public record WatchNotification(
         String message = text < 0 ? reason : reason.substring(text + ERROR_TEXT_MARK.length());
         return EtcdError.withMessage(message)
                 .map(EtcdError::toStatus)
-                .orElseGet(() -> (message.startsWith(Quota.EXCEEDED) ? Status.RESOURCE_EXHAUSTED : Status.CANCELLED)
+                .orElseGet(() -> (message.startsWith(ErrorExplanation.QUOTA_EXCEEDED) ? Status.RESOURCE_EXHAUSTED : Status.CANCELLED)
                         .withDescription(message));
     }
 

@@ -1,6 +1,6 @@
 package dev.pharos.discovery.health.probe;
 
-import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.formats.registry.InstanceStatus;
 import java.util.Locale;
 
 /** The health of a program or a part of it, from best to worst. */

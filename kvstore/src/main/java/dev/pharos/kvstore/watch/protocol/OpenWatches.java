@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.watch.protocol;
 
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.value.Bytes;
 import java.util.List;
 

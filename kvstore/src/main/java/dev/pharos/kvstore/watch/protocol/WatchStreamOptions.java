@@ -1,8 +1,8 @@
 package dev.pharos.kvstore.watch.protocol;
 
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.internal.budget.Quota;
+import dev.pharos.formats.internal.Quota;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.value.Bytes;
 import java.util.List;
 import java.util.function.Function;

@@ -7,10 +7,10 @@ import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.simulation.disk.CrashPlan;
 import dev.pharos.raft.simulation.disk.SimDisk;
 import dev.pharos.raft.storage.MemberStorage;
+import dev.pharos.raft.storage.RecoveredLog;
+import dev.pharos.raft.storage.WalWrite;
 import dev.pharos.raft.storage.crash.Outcomes.Effort;
 import dev.pharos.raft.storage.disk.StorageException;
-import dev.pharos.raft.storage.recovery.RecoveredLog;
-import dev.pharos.raft.storage.wal.WalWrite;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,7 +4,7 @@ import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Snapshot;
-import dev.pharos.raft.storage.recovery.RecoveredLog;
+import dev.pharos.raft.storage.RecoveredLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,10 +1,10 @@
 package dev.pharos.recipes.internal.config;
 
 import dev.pharos.client.Client;
+import dev.pharos.formats.internal.config.ConfigQuestion;
+import dev.pharos.formats.internal.config.ConfigReport;
 import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.Session;
-import dev.pharos.wire.internal.config.ConfigQuestion;
-import dev.pharos.wire.internal.config.ConfigReport;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.pharos.recipes.internal.config;
 
-import dev.pharos.wire.internal.config.ConfigFolder;
-import dev.pharos.wire.internal.config.ConfigFormat;
+import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.ConfigFormat;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;

@@ -2,11 +2,11 @@ package dev.pharos.recipes.internal.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.formats.internal.config.ConfigEntry;
+import dev.pharos.formats.internal.config.ConfigQuestion;
+import dev.pharos.formats.internal.config.ConfigReport;
 import dev.pharos.recipes.OwnServerTestBase;
 import dev.pharos.testkit.await.Await;
-import dev.pharos.wire.internal.config.ConfigEntry;
-import dev.pharos.wire.internal.config.ConfigQuestion;
-import dev.pharos.wire.internal.config.ConfigReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

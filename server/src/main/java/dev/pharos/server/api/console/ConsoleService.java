@@ -1,8 +1,8 @@
 package dev.pharos.server.api.console;
 
+import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.server.api.console.page.PageException;
 import dev.pharos.server.security.ClientCredentials;
-import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
 import dev.pharos.wire.proto.pharospb.RenderRequest;
 import dev.pharos.wire.proto.pharospb.RenderResponse;

@@ -10,7 +10,7 @@ import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
-import dev.pharos.server.api.console.page.JsonObjectBuilder;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.console.page.PageException;
 import dev.pharos.server.network.http.BodyAggregator;
 import dev.pharos.server.network.http.CompleteHttpResponse;
@@ -208,7 +208,7 @@ final class ConsoleSessions {
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
         return CompleteHttpResponse.json(
                         200,
-                        new JsonObjectBuilder()
+                        new JsonBuilder()
                                 .with("csrfToken", base64.encodeToString(csrfToken))
                                 .toString())
                 .with("Set-Cookie", cookieName + "=" + base64.encodeToString(xor(plain, csrfToken)) + attributes);

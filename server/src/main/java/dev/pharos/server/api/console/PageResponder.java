@@ -17,7 +17,7 @@ import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.pharospb.RenderRequest;
 import dev.pharos.wire.value.KeyRange;
 import java.nio.charset.StandardCharsets;

@@ -9,15 +9,15 @@ import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.backend.BackendClosedException;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
-import dev.pharos.server.api.console.page.JsonObjectBuilder;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.console.page.PageException;
 import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.console.page.Viewer;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Tenant;
 import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.management.ManagementFactory;
@@ -55,7 +55,7 @@ final class PageStreams implements AutoCloseable {
     private static final long MIN_STREAM_BYTES = 4096;
     private static final long MAX_FIRST_UPDATE_BYTES = 1 << 20;
     private static final Duration PING_INTERVAL = Duration.ofSeconds(5);
-    private static final ByteString PING = event("ping", new JsonObjectBuilder());
+    private static final ByteString PING = event("ping", new JsonBuilder());
     private static final long TICK_MILLIS = 100;
     private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
@@ -122,9 +122,9 @@ final class PageStreams implements AutoCloseable {
     }
 
     private Update render(Subject subject, Viewer viewer) throws InterruptedException {
-        JsonObjectBuilder page =
+        JsonBuilder page =
                 pages.render(subject.page(), subject.parameters(), viewer).data();
-        JsonObjectBuilder status = pages.status()
+        JsonBuilder status = pages.status()
                 .with("user", viewer.user())
                 .with("isRoot", viewer.isRoot())
                 .with("allowsChanges", allowsChanges)
@@ -138,7 +138,7 @@ final class PageStreams implements AutoCloseable {
                 checksum.getValue() << Integer.SIZE | Integer.toUnsignedLong(pageEvent.hashCode()));
     }
 
-    private static ByteString event(String name, JsonObjectBuilder data) {
+    private static ByteString event(String name, JsonBuilder data) {
         return ByteString.copyFromUtf8("event: " + name + "\ndata: " + data + "\n\n");
     }
 

@@ -2,13 +2,13 @@ package dev.pharos.server.api.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pharos.server.api.console.page.JsonObjectBuilder;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.console.page.PageException;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.HttpServerExchange;
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Tenant;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,7 +32,7 @@ final class ResponseSender {
     }
 
     static CompleteHttpResponse error(PageException failure) {
-        String body = new JsonObjectBuilder().with("error", String.valueOf(failure.getMessage())) + "\n";
+        String body = new JsonBuilder().with("error", String.valueOf(failure.getMessage())) + "\n";
         CompleteHttpResponse response = CompleteHttpResponse.json(failure.status(), body);
         return failure.status() == 401 ? response.with("WWW-Authenticate", "Bearer") : response;
     }

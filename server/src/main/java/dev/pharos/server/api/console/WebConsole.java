@@ -1,9 +1,7 @@
 package dev.pharos.server.api.console;
 
-import dev.pharos.server.api.console.cluster.ClusterMonitor;
 import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.gateway.JsonGateway;
-import dev.pharos.server.cluster.peer.client.PeerClient;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.http.RequestHandler;
@@ -43,7 +41,7 @@ public final class WebConsole implements AutoCloseable {
     }
 
     /**
-     * Starts to serve. The {@link #monitor} must have been started.
+     * Starts to serve. The monitor of the cluster must have been started.
      *
      * @param services the member's gRPC services, for logins
      * @param gateway for changes; without it, the console only shows
@@ -54,24 +52,9 @@ public final class WebConsole implements AutoCloseable {
         return new ConsoleRouter(sessions, responder, gateway);
     }
 
-    /** Returns a handler for the requests of other members that also serves this member's report to their consoles. */
-    public RequestHandler withReports(RequestHandler peerApi) {
-        RequestHandler reporter = context.sources().cluster().reporter();
-        return exchange -> {
-            String path = exchange.head().path();
-            RequestHandler others =
-                    path.startsWith(PeerClient.USAGE_PATH) ? context.sources().usage() : peerApi;
-            return (path.equals(PeerClient.REPORT_PATH) ? reporter : others).handle(exchange);
-        };
-    }
-
     /** Returns the service that has the pages for the command line. It works without {@link #start}. */
     public ServerServiceDefinition grpcService() {
         return new ConsoleService(responder).bindService();
-    }
-
-    public ClusterMonitor monitor() {
-        return context.sources().cluster();
     }
 
     /** Ends the streams of all browsers, and refuses new ones. */
@@ -83,7 +66,5 @@ public final class WebConsole implements AutoCloseable {
     public void close() {
         responder.close();
         streams.close();
-        context.sources().usage().close();
-        context.sources().cluster().close();
     }
 }

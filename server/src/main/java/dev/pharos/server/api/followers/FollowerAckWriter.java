@@ -3,13 +3,13 @@ package dev.pharos.server.api.followers;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.LeaseOperations;
+import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
-import dev.pharos.wire.internal.ConsumerAck;
-import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
@@ -186,7 +186,7 @@ final class FollowerAckWriter {
     private static Optional<Status> rejectionOf(Throwable failure) {
         return CompletionCause.of(failure) instanceof StatusRuntimeException rejected
                         && !String.valueOf(rejected.getStatus().getDescription())
-                                .startsWith(Quota.RATE_EXCEEDED)
+                                .startsWith(ErrorExplanation.RATE_EXCEEDED)
                 ? Optional.of(rejected.getStatus())
                 : Optional.empty();
     }

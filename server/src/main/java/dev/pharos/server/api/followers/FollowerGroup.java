@@ -1,7 +1,7 @@
 package dev.pharos.server.api.followers;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.wire.internal.ConsumerAck;
+import dev.pharos.formats.internal.ConsumerAck;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 

@@ -4,10 +4,10 @@ import dev.pharos.server.observation.usage.TrafficMeter;
 import dev.pharos.server.observation.usage.Usage;
 import dev.pharos.server.observation.usage.UsageTable;
 import dev.pharos.server.observation.usage.UsageTable.Measure;
+import dev.pharos.wire.error.ErrorExplanation;
+import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.Rpc;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.internal.budget.Quota;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;
@@ -57,7 +57,7 @@ final class CallUsage implements Rpc.Footprint {
         sums.add(Measure.BYTES_READ, bytes);
         if (message instanceof WatchCall.WatchResponseMessage watch
                 && watch.message().isCanceled()
-                && watch.message().cancelReason().startsWith(Quota.EXCEEDED)) {
+                && watch.message().cancelReason().startsWith(ErrorExplanation.QUOTA_EXCEEDED)) {
             sums.set(Measure.REFUSED, 1);
             count();
         } else if (!isUnary && sums.get(Measure.BYTES_READ) >= MAX_UNCOUNTED_BYTES) {

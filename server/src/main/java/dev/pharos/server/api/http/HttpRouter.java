@@ -1,5 +1,6 @@
 package dev.pharos.server.api.http;
 
+import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.network.HttpPipeline;
 import dev.pharos.server.network.http.CompleteHttpResponse;
@@ -14,7 +15,6 @@ import dev.pharos.server.observation.health.HealthPage;
 import dev.pharos.server.observation.health.MemberHealthSource;
 import dev.pharos.server.observation.health.ProbeHandlers;
 import dev.pharos.server.observation.health.VersionPage;
-import dev.pharos.wire.internal.budget.FairExecutor;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package dev.pharos.server.api.v2;
 
 import dev.pharos.kvstore.operations.ClusterOperations;
 import dev.pharos.kvstore.operations.V2Operations;
+import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
@@ -9,7 +10,6 @@ import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.security.Authenticator;
-import dev.pharos.wire.internal.budget.FairExecutor;
 import java.util.List;
 import java.util.Optional;
 

@@ -22,7 +22,7 @@ import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.Unpooled;

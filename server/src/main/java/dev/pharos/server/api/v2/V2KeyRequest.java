@@ -10,7 +10,7 @@ import dev.pharos.kvstore.v2store.V2Listing.Scope;
 import dev.pharos.kvstore.v2store.V2Path;
 import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.server.network.http.RequestHead;
-import dev.pharos.wire.internal.text.GoStrings;
+import dev.pharos.wire.internal.GoStrings;
 import dev.pharos.wire.proto.etcdserverpb.Request;
 import java.util.HashMap;
 import java.util.Map;

@@ -9,7 +9,7 @@ import dev.pharos.kvstore.v2store.V2Event.Action;
 import dev.pharos.kvstore.v2store.V2Listing.Scope;
 import dev.pharos.kvstore.v2store.V2Statistics;
 import dev.pharos.server.network.http.CompleteHttpResponse;
-import dev.pharos.wire.internal.text.GoDuration;
+import dev.pharos.wire.internal.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.IntSupplier;

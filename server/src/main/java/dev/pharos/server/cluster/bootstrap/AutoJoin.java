@@ -2,8 +2,8 @@ package dev.pharos.server.cluster.bootstrap;
 
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterState;
-import dev.pharos.server.cluster.peer.client.PeerClient;
-import dev.pharos.server.cluster.peer.client.RemoteCluster;
+import dev.pharos.server.cluster.peer.PeerClient;
+import dev.pharos.server.cluster.peer.RemoteCluster;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.observation.log.ServerLog;

@@ -2,9 +2,9 @@ package dev.pharos.server.cluster.bootstrap;
 
 import dev.pharos.kvstore.cluster.HostResolver;
 import dev.pharos.kvstore.cluster.UrlListComparison;
-import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.observation.log.ServerLog;
-import dev.pharos.wire.internal.dns.SrvResolver;
+import dev.pharos.wire.internal.SrvResolver;
 import java.time.Duration;
 
 /**

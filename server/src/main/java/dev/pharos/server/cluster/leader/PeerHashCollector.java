@@ -2,7 +2,7 @@ package dev.pharos.server.cluster.leader;
 
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.cluster.ClusterMember;
-import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.pharos.server.cluster.leader;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.operations.MemberContext;
-import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.server.cluster.peer.PeerClient;
 import java.util.concurrent.CompletableFuture;
 
 /** Asks the other members for their server versions. Thread-safe. */

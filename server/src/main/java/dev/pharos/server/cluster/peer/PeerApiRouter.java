@@ -1,7 +1,6 @@
 package dev.pharos.server.cluster.peer;
 
 import dev.pharos.kvstore.watch.WatchHub;
-import dev.pharos.server.cluster.peer.client.PeerClient;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;

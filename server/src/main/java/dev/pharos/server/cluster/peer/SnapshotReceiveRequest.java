@@ -1,5 +1,8 @@
 package dev.pharos.server.cluster.peer;
 
+import com.google.common.util.concurrent.MoreExecutors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Executor;
 import dev.pharos.raft.codec.MalformedRecordException;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
@@ -29,7 +32,7 @@ final class SnapshotReceiveRequest implements ExchangeListener {
     private final PeerListener listener;
     private final long startNanos = System.nanoTime();
     private final SnapshotHeaderCodec header;
-    private final SerialExecutor writer;
+    private final Executor writer;
     private final AtomicLong queuedBytes = new AtomicLong();
     private @Nullable InstallSnapshot message;
 
@@ -52,7 +55,7 @@ final class SnapshotReceiveRequest implements ExchangeListener {
         this.header =
                 new SnapshotHeaderCodec(receiver.context().options().limits().maxSnapshotHeaderBytes());
         this.listener = receiver.context().listener();
-        this.writer = new SerialExecutor(receiver.writerThreads());
+        this.writer = MoreExecutors.newSequentialExecutor(receiver.writerThreads());
     }
 
     @Override
@@ -93,7 +96,7 @@ final class SnapshotReceiveRequest implements ExchangeListener {
             exchange.setBufferedBytes(snapshot.snapshot().data().size());
             reportedSender = receiver.registry().reportedId(snapshot.from());
             listener.snapshotReceiving(reportedSender);
-            writer.execute(() -> open(snapshot));
+            onWriter(() -> open(snapshot));
         }
     }
 
@@ -112,7 +115,7 @@ final class SnapshotReceiveRequest implements ExchangeListener {
         byte[] copy = new byte[chunk.readableBytes()];
         chunk.readBytes(copy);
         long queued = queuedBytes.addAndGet(copy.length);
-        writer.execute(() -> write(copy));
+        onWriter(() -> write(copy));
         if (queued > PAUSE_ABOVE_BYTES) {
             exchange.pauseBody();
         }
@@ -123,7 +126,7 @@ final class SnapshotReceiveRequest implements ExchangeListener {
         bodyEnded = true;
         InstallSnapshot snapshot = message;
         if (snapshot != null) {
-            writer.execute(() -> complete(snapshot));
+            onWriter(() -> complete(snapshot));
         } else if (!rejected) {
             rejectMalformed(header.isEmpty() ? "EOF" : "unexpected EOF");
         }
@@ -138,7 +141,7 @@ final class SnapshotReceiveRequest implements ExchangeListener {
 
     /** Aborts the snapshot. Any thread. */
     void abort(String reason) {
-        writer.execute(() -> {
+        onWriter(() -> {
             if (!done) {
                 fail(reason);
             }
@@ -207,5 +210,13 @@ final class SnapshotReceiveRequest implements ExchangeListener {
             listener.snapshotReceiveFailed(reportedSender, reason);
         }
         exchange.respond(CompleteHttpResponse.error(500, "failed to save KV snapshot (" + reason + ")"));
+    }
+
+    private void onWriter(Runnable task) {
+        try {
+            writer.execute(task);
+        } catch (RejectedExecutionException stopped) {
+            // The task that ends the transfer is added before the threads stop, so later tasks don't matter.
+        }
     }
 }

@@ -1,20 +1,20 @@
 package dev.pharos.server.config.resources;
 
-import static dev.pharos.wire.internal.budget.HeapBudget.require;
+import static dev.pharos.runtime.budget.HeapBudget.require;
 
 import dev.pharos.kvstore.mvcc.StoreOptions;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.raft.model.RaftOptions.Flow;
+import dev.pharos.runtime.budget.FairExecutor;
+import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.network.ResponseLimits;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.server.network.limits.ReceiveLimits;
+import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.Multiplexing;
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.FairExecutor;
-import dev.pharos.wire.internal.budget.HeapBudget;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import io.netty.util.internal.PlatformDependent;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;

@@ -1,6 +1,6 @@
 package dev.pharos.server.config.resources;
 
-import dev.pharos.wire.internal.budget.FairExecutor;
+import dev.pharos.runtime.budget.FairExecutor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

@@ -1,9 +1,9 @@
 package dev.pharos.server.network.http;
 
+import dev.pharos.runtime.budget.InvalidRequestThrottle;
 import dev.pharos.server.network.limits.ConnectionActivity;
 import dev.pharos.server.network.limits.ReceiveAccount;
 import dev.pharos.server.network.limits.ReceiveBudget;
-import dev.pharos.wire.internal.budget.InvalidRequestThrottle;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;

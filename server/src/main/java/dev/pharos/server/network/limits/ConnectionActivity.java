@@ -1,8 +1,8 @@
 package dev.pharos.server.network.limits;
 
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Tenant;
 import io.netty.channel.Channel;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;

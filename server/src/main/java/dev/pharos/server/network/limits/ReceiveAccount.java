@@ -1,7 +1,7 @@
 package dev.pharos.server.network.limits;
 
-import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Tenant;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;

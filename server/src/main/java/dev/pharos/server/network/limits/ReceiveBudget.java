@@ -1,7 +1,7 @@
 package dev.pharos.server.network.limits;
 
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.Tenant;
 import io.netty.channel.Channel;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;

@@ -1,13 +1,13 @@
 package dev.pharos.server.network.tls;
 
 import dev.pharos.kvstore.cluster.ServerUrl;
+import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.server.config.MemberUrls;
 import dev.pharos.server.config.SecurityOptions.TlsFiles;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.SecurityMetrics;
-import dev.pharos.wire.internal.tls.CertificateAuthority;
 import dev.pharos.wire.internal.tls.PemFiles;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.pharos.server.observation.log;
 
-import dev.pharos.wire.internal.text.GoDuration;
-import dev.pharos.wire.internal.text.JsonEscaping;
+import dev.pharos.runtime.text.JsonEscaping;
+import dev.pharos.wire.internal.GoDuration;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.pharos.server.observation.log;
 
-import dev.pharos.wire.internal.text.TerminalText;
+import dev.pharos.runtime.text.TerminalText;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 

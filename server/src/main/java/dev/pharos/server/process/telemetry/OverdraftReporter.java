@@ -3,7 +3,7 @@ package dev.pharos.server.process.telemetry;
 import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.instrument.Counter;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.Tenant;
 import java.util.function.Consumer;
 
 /** Counts what tenants have no memory for, and logs it now and then. Thread-safe. */

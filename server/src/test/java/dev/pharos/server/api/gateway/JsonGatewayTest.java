@@ -2,6 +2,7 @@ package dev.pharos.server.api.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.api.http.HttpAccessPolicy;
 import dev.pharos.server.api.http.HttpRouter;
 import dev.pharos.server.api.http.TestHttpServer;
@@ -11,7 +12,6 @@ import dev.pharos.server.network.RawConnection;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.server.observation.health.FakeMember;
 import dev.pharos.testkit.await.Await;
-import dev.pharos.wire.internal.budget.FairExecutor;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;

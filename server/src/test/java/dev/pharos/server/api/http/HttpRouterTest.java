@@ -2,11 +2,11 @@ package dev.pharos.server.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.api.http.HttpRouter.Monitoring;
 import dev.pharos.server.network.RawConnection;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.observation.health.FakeMember;
-import dev.pharos.wire.internal.budget.FairExecutor;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.http.HttpRequest;

@@ -12,7 +12,7 @@ import dev.pharos.server.observation.log.LogFormat;
 import dev.pharos.server.observation.log.LogLevel;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.testkit.dns.LoopbackNameServer;
-import dev.pharos.wire.internal.dns.SrvResolver;
+import dev.pharos.wire.internal.SrvResolver;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

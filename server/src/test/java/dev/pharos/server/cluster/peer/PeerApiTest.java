@@ -4,12 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.kvstore.cluster.ClusterMember;
-import dev.pharos.server.cluster.peer.client.PeerClient;
-import dev.pharos.server.cluster.peer.client.PeerClient.PeerHashRequest;
-import dev.pharos.server.cluster.peer.client.PeerHashResponse;
-import dev.pharos.server.cluster.peer.client.PeerRejectedException;
-import dev.pharos.server.cluster.peer.client.PeerUnreachableException;
-import dev.pharos.server.cluster.peer.client.RemoteCluster;
+import dev.pharos.server.cluster.peer.PeerClient.PeerHashRequest;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.network.tls.TlsContext;
 import dev.pharos.wire.proto.etcdserverpb.HashKVRequest;

@@ -3,7 +3,7 @@ package dev.pharos.server.config.resources;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.wire.internal.budget.HeapBudget;
+import dev.pharos.runtime.budget.HeapBudget;
 import org.junit.jupiter.api.Test;
 
 class MemberMemoryPlanTest {

@@ -2,8 +2,8 @@ package dev.pharos.server.network.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.Tenant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.pharos.server.observation.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.wire.internal.text.GoDuration;
+import dev.pharos.wire.internal.GoDuration;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Clock;

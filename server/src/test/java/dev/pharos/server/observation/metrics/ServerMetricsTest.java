@@ -3,12 +3,12 @@ package dev.pharos.server.observation.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.server.config.HttpOptions.MetricsDetail;
 import dev.pharos.server.observation.metrics.HealthMetrics.Probe;
 import dev.pharos.server.observation.metrics.ServerInfoMetrics.Alarm;
 import dev.pharos.server.observation.metrics.WatchMetrics.Direction;
 import dev.pharos.server.observation.metrics.WatchMetrics.StreamApi;
-import dev.pharos.wire.internal.budget.HeapBudget;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import java.io.IOException;
 import java.io.OutputStream;

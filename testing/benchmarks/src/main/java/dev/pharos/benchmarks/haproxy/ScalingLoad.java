@@ -3,7 +3,7 @@ package dev.pharos.benchmarks.haproxy;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
-import dev.pharos.wire.registry.ServiceSettings;
+import dev.pharos.formats.registry.ServiceSettings;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import dev.pharos.benchmarks.cluster.ProcessCluster;
 import dev.pharos.benchmarks.load.LoadException;
 import dev.pharos.benchmarks.load.Options;
 import dev.pharos.kvstore.datadir.DurableDirectories;
-import dev.pharos.wire.internal.text.GoDuration;
+import dev.pharos.wire.internal.GoDuration;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -54,7 +54,7 @@ class BootVersionsTest extends ProcessFixture {
     @Test
     void the_wrong_starter_says_which_one_to_use() throws Exception {
         String libraries = Files.readString(Path.of("../spring-apps/boot-3.5/target/libraries"))
-                .replace("packaging/spring-boot3/target/spring-boot3-", "spring/target/spring-boot-");
+                .replace("packaging/spring-boot3/target/spring-boot3-", "integrations/spring/target/spring-boot-");
         Program orders = app("boot-3.5", libraries, "spring.config.import=pharos:");
 
         assertThat(orders.process().waitFor()).isOne();

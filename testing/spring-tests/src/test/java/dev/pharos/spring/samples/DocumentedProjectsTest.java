@@ -34,13 +34,14 @@ final class DocumentedProjectsTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
     private static final Map<String, String> MODULES = Map.of(
-            "pharos-wire", "wire",
+            "pharos-wire", "common/wire",
+            "pharos-formats", "common/formats",
             "pharos-client", "client",
             "pharos-recipes", "recipes",
             "pharos-discovery-client", "discovery-client",
             "pharos-test-server", "packaging/test-server",
             "pharos-client-shaded", "packaging/client-shaded",
-            "spring-boot-starter-pharos", "spring",
+            "spring-boot-starter-pharos", "integrations/spring",
             "spring-boot3-starter-pharos", "packaging/spring-boot3");
 
     private static final String BOOT_PROJECT = """

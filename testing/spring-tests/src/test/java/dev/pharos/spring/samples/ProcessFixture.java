@@ -132,7 +132,7 @@ abstract class ProcessFixture {
                         Stream.of(
                                 "-cp",
                                 System.getProperty("java.class.path"),
-                                "dev.pharos.cli.PharosMain",
+                                "dev.pharos.cli.pharos.PharosMain",
                                 "config",
                                 "--endpoints",
                                 endpoint),

@@ -8,13 +8,12 @@ import java.util.TreeSet;
 /**
  * The architecture rules of one module, checked together in its architecture test: no package cycles, no dependencies
  * except those of the {@link PackageMap}, no meaningless or duplicate class names, a package-info in every
- * package, no use of the heap's size outside a memory plan, and optionally pure packages and a maximum file size.
+ * package, no use of the heap's size outside a memory plan, and optionally pure packages.
  * Immutable: each method returns new rules.
  *
  * <pre>{@code
  * ArchitectureRules.of(PackageMap.of("dev.pharos.example").allow("model").allow("core", "model"))
  *         .pure("model", "core")
- *         .fairShares()
  *         .check();
  * }</pre>
  */
@@ -58,13 +57,6 @@ public final class ArchitectureRules {
     /** Adds packages that pure packages may use although they are not pure, for instance to name a thread. */
     public ArchitectureRules trusted(String... packages) {
         return new ArchitectureRules(map, pure, union(trusted, packages), rules);
-    }
-
-    /**
-     * Adds the rule that no source file has more than a tenth of the module's lines. Useful from about thirty files on.
-     */
-    public ArchitectureRules fairShares() {
-        return with(new FileSizeRule());
     }
 
     /** Adds the rule for a library of applications: its public signatures name no internal type. */

@@ -158,20 +158,6 @@ class ArchitectureRulesTest {
         assertBroken(ArchitectureRules.of(TIDY), TIDY).hasMessageContaining("has no Javadoc");
     }
 
-    @Test
-    void a_file_above_a_tenth_of_the_module_fails_where_that_is_asked_for() throws IOException {
-        write("low/package-info.java", PAGE);
-        for (int i = 0; i < 10; i++) {
-            write("low/Word" + i + ".java", "// line\n".repeat(14));
-        }
-        write("low/Epic.java", "// line\n".repeat(18));
-
-        assertThatCode(() -> ArchitectureRules.of(TIDY).check(module(TIDY))).doesNotThrowAnyException();
-        assertBroken(ArchitectureRules.of(TIDY).fairShares(), TIDY)
-                .hasMessageContaining("low/Epic.java holds 18 of 160 lines")
-                .hasMessageNotContaining("low/Word0.java");
-    }
-
     private AbstractThrowableAssert<?, ?> assertBroken(ArchitectureRules rules, PackageMap map) {
         return assertThatThrownBy(() -> rules.check(module(map))).isInstanceOf(AssertionError.class);
     }

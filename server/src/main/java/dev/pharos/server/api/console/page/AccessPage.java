@@ -3,6 +3,7 @@ package dev.pharos.server.api.console.page;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.UserPermissions;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.authpb.Role;
 import dev.pharos.wire.proto.authpb.User;
@@ -29,13 +30,13 @@ final class AccessPage {
         this.roleNames = new LinkedHashSet<>(auth.roleNames());
     }
 
-    static JsonObjectBuilder render(PageRequest request) {
+    static JsonBuilder render(PageRequest request) {
         return request.cluster()
                 .map(cluster -> new AccessPage(request, cluster.auth()).render())
-                .orElseGet(() -> new JsonObjectBuilder().with("isKnown", false));
+                .orElseGet(() -> new JsonBuilder().with("isKnown", false));
     }
 
-    private JsonObjectBuilder render() {
+    private JsonBuilder render() {
         Viewer viewer = request.viewer();
         Optional<User> self = findUser(viewer.user());
         List<String> users = matching(
@@ -48,9 +49,9 @@ final class AccessPage {
                         : roleNames.stream()
                                 .filter(self.orElse(User.getDefaultInstance()).getRolesList()::contains)
                                 .toList());
-        List<JsonObjectBuilder> shownUsers = describeAll(users, this::describeUser);
-        List<JsonObjectBuilder> shownRoles = describeAll(roles, this::describeRole);
-        return new JsonObjectBuilder()
+        List<JsonBuilder> shownUsers = describeAll(users, this::describeUser);
+        List<JsonBuilder> shownRoles = describeAll(roles, this::describeRole);
+        return new JsonBuilder()
                 .with("isKnown", true)
                 .with("isEnabled", auth.isEnabled())
                 .with("users", shownUsers)
@@ -73,26 +74,26 @@ final class AccessPage {
                 .toList();
     }
 
-    private List<JsonObjectBuilder> describeAll(List<String> names, Function<String, JsonObjectBuilder> describe) {
-        List<JsonObjectBuilder> described = new ArrayList<>();
+    private List<JsonBuilder> describeAll(List<String> names, Function<String, JsonBuilder> describe) {
+        List<JsonBuilder> described = new ArrayList<>();
         for (int i = 0; i < Math.min(names.size(), MAX_ENTRIES) && !request.isFull(); i++) {
             described.add(describe.apply(names.get(i)).with("name", request.counted(names.get(i))));
         }
         return described;
     }
 
-    private JsonObjectBuilder describeUser(String name) {
+    private JsonBuilder describeUser(String name) {
         User user = auth.user(name);
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with(
                         "roles",
                         user.getRolesList().stream().map(request::counted).toList())
                 .with("hasPassword", !user.getOptions().getNoPassword());
     }
 
-    private JsonObjectBuilder describeRole(String name) {
+    private JsonBuilder describeRole(String name) {
         Role role = auth.role(name);
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("permissionCount", role.getKeyPermissionCount())
                 .with(
                         "permissions",
@@ -103,10 +104,10 @@ final class AccessPage {
                                 .toList());
     }
 
-    private JsonObjectBuilder describe(Permission permission) {
+    private JsonBuilder describe(Permission permission) {
         Bytes key = Bytes.fromByteString(permission.getKey());
         Bytes end = Bytes.fromByteString(permission.getRangeEnd());
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("type", permission.getPermType().name())
                 .with("key", request.show(key))
                 .with("rangeEnd", request.show(end))
@@ -114,7 +115,7 @@ final class AccessPage {
     }
 
     /** Answers "may this user read and write this key", with the roles that allow it. */
-    private Optional<JsonObjectBuilder> check() {
+    private Optional<JsonBuilder> check() {
         String name = request.text("user");
         Bytes key = request.key("key");
         if (name.isEmpty() || key.isEmpty()) {
@@ -124,7 +125,7 @@ final class AccessPage {
             throw new PageException(403, "only a user with the role root may check the permissions of other users");
         }
         Optional<User> user = findUser(name);
-        JsonObjectBuilder json = new JsonObjectBuilder().with("userExists", user.isPresent());
+        JsonBuilder json = new JsonBuilder().with("userExists", user.isPresent());
         for (Access access : Access.values()) {
             List<String> granting = user.orElse(User.getDefaultInstance()).getRolesList().stream()
                     .filter(role -> grants(role, access, key))

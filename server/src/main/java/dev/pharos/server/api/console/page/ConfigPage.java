@@ -4,17 +4,18 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import dev.pharos.formats.internal.config.ConfigEntry;
+import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.ConfigFormat;
+import dev.pharos.formats.internal.config.ConfigMarker;
+import dev.pharos.formats.internal.config.ConfigReport;
+import dev.pharos.formats.internal.config.ConfigState;
+import dev.pharos.formats.internal.config.ConfigVersion;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.runtime.budget.JsonSize;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.network.http.json.ProtobufJsonWriter;
-import dev.pharos.wire.internal.budget.JsonSize;
-import dev.pharos.wire.internal.config.ConfigEntry;
-import dev.pharos.wire.internal.config.ConfigFolder;
-import dev.pharos.wire.internal.config.ConfigFormat;
-import dev.pharos.wire.internal.config.ConfigMarker;
-import dev.pharos.wire.internal.config.ConfigReport;
-import dev.pharos.wire.internal.config.ConfigState;
-import dev.pharos.wire.internal.config.ConfigVersion;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -54,12 +55,12 @@ final class ConfigPage {
         this.folder = prefix.isEmpty() ? ConfigFolder.DEFAULT : new ConfigFolder(prefix);
     }
 
-    static JsonObjectBuilder render(PageRequest request) {
+    static JsonBuilder render(PageRequest request) {
         ConfigPage page = new ConfigPage(request, request.key("prefix").toUtf8());
         try {
             return page.describe(page.read());
         } catch (IllegalStateException unavailable) {
-            return new JsonObjectBuilder()
+            return new JsonBuilder()
                     .with("folder", page.folder.prefix())
                     .with("problem", String.valueOf(unavailable.getMessage()));
         }
@@ -129,8 +130,8 @@ final class ConfigPage {
         });
     }
 
-    private JsonObjectBuilder describe(ConfigState state) {
-        JsonObjectBuilder page = new JsonObjectBuilder()
+    private JsonBuilder describe(ConfigState state) {
+        JsonBuilder page = new JsonBuilder()
                 .with("folder", folder.prefix())
                 .with("isWritable", request.viewer().may(Access.WRITE, range(folder.prefix())))
                 .with(
@@ -159,11 +160,11 @@ final class ConfigPage {
                         "changes", changes(former == null ? Map.of() : filesOf(state, former), filesOf(state, number)));
             }
         });
-        List<JsonObjectBuilder> instances = new ArrayList<>();
+        List<JsonBuilder> instances = new ArrayList<>();
         scan(folder.reports(), JsonSize::heapBytes).entrySet().stream()
                 .limit(MAX_ROWS)
                 .forEach(each -> ConfigReport.parse(each.getValue().value())
-                        .ifPresent(report -> instances.add(new JsonObjectBuilder()
+                        .ifPresent(report -> instances.add(new JsonBuilder()
                                 .with(
                                         "id",
                                         PageRequest.shorten(Bytes.fromUtf8(each.getKey()
@@ -182,9 +183,9 @@ final class ConfigPage {
                 .toList();
     }
 
-    private JsonObjectBuilder describe(ConfigState state, ConfigVersion version) {
+    private JsonBuilder describe(ConfigState state, ConfigVersion version) {
         List<String> keys = state.changesOf(version);
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("number", version.number())
                 .with("time", version.origin().time().toString())
                 .with("author", request.excerpt(Bytes.fromUtf8(version.origin().author())))
@@ -194,12 +195,12 @@ final class ConfigPage {
     }
 
     /** Leaves out the texts once the answer is full. */
-    private List<JsonObjectBuilder> changes(Map<String, Bytes> before, Map<String, Bytes> after) {
+    private List<JsonBuilder> changes(Map<String, Bytes> before, Map<String, Bytes> after) {
         return ConfigVersion.differences(before, after).stream()
                 .limit(MAX_ROWS)
                 .map(key -> {
-                    JsonObjectBuilder change =
-                            new JsonObjectBuilder().with("key", request.excerpt(Bytes.fromUtf8(key)));
+                    JsonBuilder change =
+                            new JsonBuilder().with("key", request.excerpt(Bytes.fromUtf8(key)));
                     return request.isFull()
                             ? change
                             : change.with(
@@ -218,7 +219,7 @@ final class ConfigPage {
      * Checks a change, and returns its difference and its transactions. The body has {@code prefix}, {@code message},
      * and either {@code version}, or {@code key} with its {@code content} unless it is to be deleted.
      */
-    static JsonObjectBuilder plan(PageRequest request) {
+    static JsonBuilder plan(PageRequest request) {
         request.hold(JsonSize.heapBytes(Bytes.fromUtf8(request.text(PageRenderer.BODY))));
         try {
             JsonObject body =
@@ -238,7 +239,7 @@ final class ConfigPage {
                 .map(JsonElement::getAsString);
     }
 
-    private JsonObjectBuilder plan(JsonObject body) {
+    private JsonBuilder plan(JsonObject body) {
         ConfigState state = read();
         SortedMap<String, Bytes> target = text(body, "version")
                 .map(Long::valueOf)
@@ -274,7 +275,7 @@ final class ConfigPage {
                         > MAX_PLAN_BYTES) {
             throw tooLarge();
         }
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("changes", changes(state.files(), target))
                 .with(
                         "transactions",

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.index.IndexCursor;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
@@ -56,8 +57,8 @@ final class CoordinationPage {
     /** By the name of the folder that they are in. */
     private final NavigableMap<String, List<Contender>> contenders = new TreeMap<>();
 
-    private final List<Map.Entry<Long, JsonObjectBuilder>> holders = new ArrayList<>();
-    private final List<Map.Entry<Long, JsonObjectBuilder>> waiters = new ArrayList<>();
+    private final List<Map.Entry<Long, JsonBuilder>> holders = new ArrayList<>();
+    private final List<Map.Entry<Long, JsonBuilder>> waiters = new ArrayList<>();
     private int contenderKeys;
     private boolean isIncomplete;
 
@@ -72,20 +73,20 @@ final class CoordinationPage {
         Arrays.sort(leases);
     }
 
-    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
+    static JsonBuilder render(PageRequest request) throws InterruptedException {
         CoordinationPage page = new CoordinationPage(request);
         Optional<Bytes> stop = page.keys.walk(KeyRange.all(), page::visit);
         page.addIdleQueues();
-        List<JsonObjectBuilder> queues = page.describeAll(page.queues, page::describeQueue);
-        List<JsonObjectBuilder> topics = page.describeAll(page.topics, page::describeTopic);
-        List<JsonObjectBuilder> locks = page.describeAll(page.lockNames(stop), page::describeLock);
+        List<JsonBuilder> queues = page.describeAll(page.queues, page::describeQueue);
+        List<JsonBuilder> topics = page.describeAll(page.topics, page::describeTopic);
+        List<JsonBuilder> locks = page.describeAll(page.lockNames(stop), page::describeLock);
         if (!request.isPast()) {
             request.sources()
                     .leases()
                     .addTo(Stream.concat(page.holders.stream(), page.waiters.stream())
                             .toList());
         }
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("locks", locks)
                 .with("queues", queues)
                 .with("topics", topics)
@@ -176,8 +177,8 @@ final class CoordinationPage {
         return folder.substring(0, folder.lastIndexOf('/'));
     }
 
-    private List<JsonObjectBuilder> describeAll(Set<String> names, Function<String, JsonObjectBuilder> describe) {
-        List<JsonObjectBuilder> described = new ArrayList<>();
+    private List<JsonBuilder> describeAll(Set<String> names, Function<String, JsonBuilder> describe) {
+        List<JsonBuilder> described = new ArrayList<>();
         for (String name : names) {
             if (described.size() == MAX_NAMES || request.isFull()) {
                 isIncomplete = true;
@@ -198,8 +199,8 @@ final class CoordinationPage {
         return contenders.getOrDefault(folder, List.of());
     }
 
-    private JsonObjectBuilder describeQueue(String name) {
-        return new JsonObjectBuilder()
+    private JsonBuilder describeQueue(String name) {
+        return new JsonBuilder()
                 .with("items", count(name + "/i/"))
                 .with("claimed", count(name + "/c/"))
                 .with("delayed", count(name + "/l/"))
@@ -207,8 +208,8 @@ final class CoordinationPage {
                 .with("idleWorkers", contendersIn(name + "/w").size());
     }
 
-    private JsonObjectBuilder describeTopic(String name) {
-        return new JsonObjectBuilder()
+    private JsonBuilder describeTopic(String name) {
+        return new JsonBuilder()
                 .with("messages", count(name + "/m/"))
                 .with("groups", count(name + "/g/"))
                 .with("subscribers", count(name + "/w/"));
@@ -247,7 +248,7 @@ final class CoordinationPage {
         };
     }
 
-    private JsonObjectBuilder describeLock(String name) {
+    private JsonBuilder describeLock(String name) {
         if (contenders.containsKey(name)) {
             List<Contender> queue = inOrder(name);
             boolean isLock = queue.stream()
@@ -292,11 +293,11 @@ final class CoordinationPage {
         return contendersIn(folder).stream().map(Contender::name).collect(Collectors.toSet());
     }
 
-    private JsonObjectBuilder describe(String kind, List<Contender> queue, IntPredicate isHolder, Set<String> writers) {
-        List<JsonObjectBuilder> shown = new ArrayList<>();
+    private JsonBuilder describe(String kind, List<Contender> queue, IntPredicate isHolder, Set<String> writers) {
+        List<JsonBuilder> shown = new ArrayList<>();
         for (int i = 0; i < Math.min(queue.size(), MAX_CONTENDERS); i++) {
             Contender contender = queue.get(i);
-            JsonObjectBuilder json = new JsonObjectBuilder()
+            JsonBuilder json = new JsonBuilder()
                     .with("key", request.show(contender.key()))
                     .with("value", request.counted(contender.value()))
                     .with("isHolder", isHolder.test(i))
@@ -308,7 +309,7 @@ final class CoordinationPage {
             (isHolder.test(i) ? holders : waiters).add(Map.entry(contender.lease(), json));
             shown.add(json);
         }
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("kind", kind)
                 .with("contenders", shown)
                 .with("count", queue.size());

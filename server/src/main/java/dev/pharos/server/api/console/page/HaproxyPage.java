@@ -7,8 +7,9 @@ import com.google.gson.JsonElement;
 import com.google.gson.stream.JsonReader;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.model.EncodedKeyValue;
-import dev.pharos.server.api.console.cluster.ClusterProblem;
-import dev.pharos.server.api.console.cluster.ProblemKind;
+import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.diagnostics.ClusterProblem;
+import dev.pharos.server.diagnostics.ProblemKind;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.io.ByteArrayInputStream;
@@ -62,13 +63,13 @@ final class HaproxyPage {
         this.prefix = "pharos.haproxy/" + RegistryReader.folderOf(request) + "/";
     }
 
-    static JsonObjectBuilder render(PageRequest request) {
+    static JsonBuilder render(PageRequest request) {
         HaproxyPage page = new HaproxyPage(request);
         List<Proxy> proxies = page.proxies();
         Optional<Proxy> selected = proxies.stream()
                 .filter(proxy -> request.text("proxy").isEmpty() || proxy.name().equals(request.text("proxy")))
                 .findFirst();
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("proxies", proxies.stream().map(page::describe).toList())
                 .with("stopped", page.stopped)
                 .with("selected", selected.map(Proxy::name))
@@ -149,9 +150,9 @@ final class HaproxyPage {
                 .toList();
     }
 
-    private JsonObjectBuilder describe(Proxy proxy) {
+    private JsonBuilder describe(Proxy proxy) {
         Bytes requestKey = Bytes.fromUtf8(prefix + proxy.name() + "/request");
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("name", proxy.name())
                 .with("problem", proxy.problem())
                 .with("conflicts", proxy.conflicts())
@@ -162,8 +163,8 @@ final class HaproxyPage {
                 .with("isWritable", request.viewer().mayWrite(requestKey));
     }
 
-    private static JsonObjectBuilder describe(Generation generation) {
-        return new JsonObjectBuilder()
+    private static JsonBuilder describe(Generation generation) {
+        return new JsonBuilder()
                 .with("number", generation.number())
                 .with("time", generation.timeMillis())
                 .with("revision", generation.revision())
@@ -171,7 +172,7 @@ final class HaproxyPage {
     }
 
     /** Generations are listed newest first, and the newest is the default. */
-    private Optional<JsonObjectBuilder> describeSelectedGeneration(Proxy proxy) {
+    private Optional<JsonBuilder> describeSelectedGeneration(Proxy proxy) {
         OptionalLong wanted = request.number("generation");
         List<Generation> fromSelected = proxy.generations().stream()
                 .dropWhile(generation -> generation.number() != wanted.orElse(generation.number()))
@@ -219,11 +220,11 @@ final class HaproxyPage {
         return texts;
     }
 
-    private List<JsonObjectBuilder> changesAfter(long revision, KeyReader keys) {
+    private List<JsonBuilder> changesAfter(long revision, KeyReader keys) {
         KeyRange range = new RegistryReader(keys, RegistryReader.folderOf(request)).rangeOf("");
         return keys.changes(range, MAX_CHANGES).stream()
                 .takeWhile(change -> change.revision() > revision && !request.isFull())
-                .map(change -> new JsonObjectBuilder()
+                .map(change -> new JsonBuilder()
                         .with("key", request.show(change.key()))
                         .with("revision", change.revision())
                         .with("change", KeysPage.kindOf(change)))

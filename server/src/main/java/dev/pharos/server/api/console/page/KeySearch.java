@@ -2,6 +2,7 @@ package dev.pharos.server.api.console.page;
 
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ final class KeySearch {
     private final PageRequest request;
     private final KeyReader keys;
     private final byte[] text;
-    private final List<JsonObjectBuilder> results = new ArrayList<>();
+    private final List<JsonBuilder> results = new ArrayList<>();
     private byte[] buffer = new byte[256];
     private Optional<Bytes> next = Optional.empty();
 
@@ -33,7 +34,7 @@ final class KeySearch {
         }
     }
 
-    static JsonObjectBuilder render(PageRequest request) {
+    static JsonBuilder render(PageRequest request) {
         KeySearch search = new KeySearch(request);
         KeyRange range = KeysPage.requestedRange(request);
         if (request.text("values").equals("true")) {
@@ -41,7 +42,7 @@ final class KeySearch {
         } else {
             search.next = search.keys.walk(range, search::visitKey);
         }
-        return new JsonObjectBuilder().with("entries", search.results).with("next", search.next.map(request::show));
+        return new JsonBuilder().with("entries", search.results).with("next", search.next.map(request::show));
     }
 
     private boolean hasRoom() {
@@ -53,7 +54,7 @@ final class KeySearch {
         if (indexInBuffer(entry.keyLength()) < 0 || !keys.exists(entry)) {
             return true;
         }
-        return hasRoom() && results.add(new JsonObjectBuilder().with("key", request.show(entry.key())));
+        return hasRoom() && results.add(new JsonBuilder().with("key", request.show(entry.key())));
     }
 
     private boolean visitPair(EncodedKeyValue pair) {
@@ -63,7 +64,7 @@ final class KeySearch {
         }
         int inValue = indexIn(pair.value());
         if (inValue >= 0 || indexIn(pair.key()) >= 0) {
-            results.add(new JsonObjectBuilder()
+            results.add(new JsonBuilder()
                     .with("key", request.show(pair.key()))
                     .with("excerpt", request.excerpt(pair.value().slice(Math.max(0, inValue - EXCERPT_LEAD_BYTES)))));
         }

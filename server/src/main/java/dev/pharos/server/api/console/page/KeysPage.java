@@ -3,6 +3,7 @@ package dev.pharos.server.api.console.page;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ final class KeysPage {
     private final PageRequest request;
     private final KeyReader keys;
     private final Bytes prefix;
-    private final List<JsonObjectBuilder> entries = new ArrayList<>();
+    private final List<JsonBuilder> entries = new ArrayList<>();
 
     private KeysPage(PageRequest request) {
         this.request = request;
@@ -29,10 +30,10 @@ final class KeysPage {
         this.prefix = request.key("prefix");
     }
 
-    static JsonObjectBuilder render(PageRequest request) {
+    static JsonBuilder render(PageRequest request) {
         KeysPage page = new KeysPage(request);
         Optional<Bytes> next = page.listLevel();
-        JsonObjectBuilder json = new JsonObjectBuilder()
+        JsonBuilder json = new JsonBuilder()
                 .with("entries", page.entries)
                 .with("next", next.map(request::show))
                 .with("count", page.keys.count(KeyRange.prefix(page.prefix)));
@@ -55,11 +56,11 @@ final class KeysPage {
      */
     private Optional<Bytes> listLevel() {
         KeyRange rest = requestedRange(request);
-        Map<Bytes, JsonObjectBuilder> folders = new LinkedHashMap<>();
+        Map<Bytes, JsonBuilder> folders = new LinkedHashMap<>();
         Optional<Bytes> next = keys.walk(rest, entry -> !keys.exists(entry));
         while (next.isPresent() && entries.size() < MAX_ENTRIES && !request.isFull() && !keys.isOutOfTime()) {
             Optional<Bytes> folder = folderOf(next.get());
-            JsonObjectBuilder entry = new JsonObjectBuilder()
+            JsonBuilder entry = new JsonBuilder()
                     .with(folder.isPresent() ? "folder" : "key", request.show(folder.orElse(next.get())));
             entries.add(entry);
             folder.ifPresent(name -> folders.put(name, entry));
@@ -80,13 +81,13 @@ final class KeysPage {
         return Optional.empty();
     }
 
-    private JsonObjectBuilder describe(Bytes key) {
+    private JsonBuilder describe(Bytes key) {
         List<Event> history = keys.changes(KeyRange.single(key), MAX_VERSIONS);
         OptionalLong wanted = request.number("version");
         Optional<Event> version = history.stream()
                 .filter(change -> wanted.equals(OptionalLong.of(change.revision())))
                 .findFirst();
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("key", request.show(key))
                 .with("isReadable", request.viewer().may(Access.READ, KeyRange.single(key)))
                 .with("isWritable", request.viewer().mayWrite(key))
@@ -103,8 +104,8 @@ final class KeysPage {
                                 .with("previousValue", keys.before(change).map(pair -> base64(pair.value())))));
     }
 
-    private JsonObjectBuilder describe(EncodedKeyValue pair) {
-        return new JsonObjectBuilder()
+    private JsonBuilder describe(EncodedKeyValue pair) {
+        return new JsonBuilder()
                 .with("value", base64(pair.value()))
                 .with("version", pair.version())
                 .with("createRevision", pair.createRevision())
@@ -114,8 +115,8 @@ final class KeysPage {
                 .with("lease", Optional.of(pair.lease()).filter(id -> id != 0).map(LeaseExpiries::text));
     }
 
-    private JsonObjectBuilder summarize(Event change) {
-        return new JsonObjectBuilder()
+    private JsonBuilder summarize(Event change) {
+        return new JsonBuilder()
                 .with("revision", change.revision())
                 .with("time", request.timeOf(change.revision()))
                 .with("change", kindOf(change))

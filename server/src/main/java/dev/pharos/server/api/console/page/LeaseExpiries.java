@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.AsyncLoadingCache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +55,7 @@ public final class LeaseExpiries {
     }
 
     /** Adds the field {@code expires} to the JSON of each lease for which the leader answers in time. */
-    void addTo(List<Map.Entry<Long, JsonObjectBuilder>> leasesWithJson) throws InterruptedException {
+    void addTo(List<Map.Entry<Long, JsonBuilder>> leasesWithJson) throws InterruptedException {
         List<CompletableFuture<OptionalLong>> answers = leasesWithJson.stream()
                 .limit(MAX_OPEN_QUESTIONS)
                 .map(lease -> expiries.get(lease.getKey()))

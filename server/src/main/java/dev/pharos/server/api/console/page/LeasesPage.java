@@ -4,6 +4,7 @@ import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.lease.StoredLease;
 import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Arrays;
@@ -68,7 +69,7 @@ final class LeasesPage {
         }
     }
 
-    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
+    static JsonBuilder render(PageRequest request) throws InterruptedException {
         LeasesPage page = new LeasesPage(request);
         long from = page.selected.orElse(id(request, "from").orElse(Long.MIN_VALUE));
         long to = page.selected.orElse(Long.MAX_VALUE);
@@ -77,14 +78,14 @@ final class LeasesPage {
         } else {
             page.findInStore(from, to);
         }
-        List<Map.Entry<Long, JsonObjectBuilder>> shown = page.leases.entrySet().stream()
+        List<Map.Entry<Long, JsonBuilder>> shown = page.leases.entrySet().stream()
                 .limit(MAX_LEASES)
                 .map(lease -> Map.entry(lease.getKey(), page.describe(lease.getKey(), lease.getValue())))
                 .toList();
         if (!request.isPast()) {
             request.sources().leases().addTo(shown);
         }
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("leases", shown.stream().map(Map.Entry::getValue).toList())
                 .with(
                         "next",
@@ -139,8 +140,8 @@ final class LeasesPage {
         isIncomplete = stop.isPresent();
     }
 
-    private JsonObjectBuilder describe(long id, LeaseKeys lease) {
-        return new JsonObjectBuilder()
+    private JsonBuilder describe(long id, LeaseKeys lease) {
+        return new JsonBuilder()
                 .with("id", LeaseExpiries.text(id))
                 .with(
                         "ttl",

@@ -1,15 +1,16 @@
 package dev.pharos.server.api.console.page;
 
+import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
+import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.model.Event;
-import dev.pharos.server.api.console.cluster.ClusterMonitor.MemberStatus;
-import dev.pharos.server.api.console.cluster.ClusterProblem;
-import dev.pharos.server.api.console.cluster.ClusterRules;
-import dev.pharos.server.api.console.cluster.ClusterSnapshot;
-import dev.pharos.server.api.console.cluster.MemberReport;
-import dev.pharos.server.api.console.cluster.ProblemKind;
-import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
-import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.diagnostics.ClusterMonitor.MemberStatus;
+import dev.pharos.server.diagnostics.ClusterProblem;
+import dev.pharos.server.diagnostics.ClusterRules;
+import dev.pharos.server.diagnostics.ClusterSnapshot;
+import dev.pharos.server.diagnostics.MemberReport;
+import dev.pharos.server.diagnostics.ProblemKind;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ final class OverviewPage {
     private final PageRequest request;
     private final SitesPage sites;
     private final List<ClusterProblem> problems;
-    private final JsonObjectBuilder json = new JsonObjectBuilder();
+    private final JsonBuilder json = new JsonBuilder();
 
     private OverviewPage(PageRequest request, List<ClusterProblem> problems) {
         this.problems = problems;
@@ -40,13 +41,13 @@ final class OverviewPage {
     }
 
     /** The browser translates the texts of problems before it fills in their details. */
-    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
+    static JsonBuilder render(PageRequest request) throws InterruptedException {
         List<ClusterProblem> problems = new ArrayList<>();
         return render(request, problems)
                 .with(
                         "problems",
                         problems.stream()
-                                .map(problem -> new JsonObjectBuilder()
+                                .map(problem -> new JsonBuilder()
                                         .with("code", problem.kind().code())
                                         .with("isCritical", problem.isCritical())
                                         .with("title", problem.kind().title())
@@ -57,7 +58,7 @@ final class OverviewPage {
     }
 
     /** Renders all but the problems, which it adds to a list. */
-    static JsonObjectBuilder render(PageRequest request, List<ClusterProblem> problems) throws InterruptedException {
+    static JsonBuilder render(PageRequest request, List<ClusterProblem> problems) throws InterruptedException {
         // Reports are about the present only.
         Map<Long, MemberStatus> statuses =
                 request.isPast() ? Map.of() : request.sources().cluster().statuses();
@@ -80,7 +81,7 @@ final class OverviewPage {
     private void addCluster(ClusterSnapshot cluster, Map<Long, MemberStatus> statuses) {
         problems.addAll(ClusterRules.findProblems(cluster, statuses));
         Map<Long, MemberReport> reports = ClusterRules.currentReports(cluster, statuses);
-        List<JsonObjectBuilder> members = new ArrayList<>();
+        List<JsonBuilder> members = new ArrayList<>();
         for (ClusterMember member : cluster.members().stream()
                 .sorted(Comparator.comparing(ClusterMember::name))
                 .toList()) {
@@ -100,9 +101,9 @@ final class OverviewPage {
         json.with("members", members).with("toleratedFailures", cluster.toleratedFailures());
     }
 
-    private JsonObjectBuilder describe(ClusterMember member, ClusterSnapshot cluster) {
+    private JsonBuilder describe(ClusterMember member, ClusterSnapshot cluster) {
         String follower = member.isLearner() ? "learner" : "follower";
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("id", member.hexId())
                 .with("name", cluster.nameOf(member.id()))
                 .with("clientUrls", member.clientUrls())
@@ -111,16 +112,16 @@ final class OverviewPage {
                 .with("isSelf", member.id() == request.sources().member().memberId());
     }
 
-    private static JsonObjectBuilder describe(MemberReport.Storage storage) {
-        return new JsonObjectBuilder()
+    private static JsonBuilder describe(MemberReport.Storage storage) {
+        return new JsonBuilder()
                 .with("size", storage.size())
                 .with("sizeInUse", storage.sizeInUse())
                 .with("quota", storage.quota())
                 .with("diskFree", storage.diskFree());
     }
 
-    private static JsonObjectBuilder describe(MemberReport.Certificate certificate) {
-        return new JsonObjectBuilder()
+    private static JsonBuilder describe(MemberReport.Certificate certificate) {
+        return new JsonBuilder()
                 .with("use", certificate.use())
                 .with("subject", certificate.subject())
                 .with("expires", certificate.expiresMillis());
@@ -201,9 +202,9 @@ final class OverviewPage {
     }
 
     /** Returns the last changes of the leader and of the members' reachability, newest first. */
-    private List<JsonObjectBuilder> events() {
+    private List<JsonBuilder> events() {
         List<ClusterSnapshot> history = request.clusterHistory();
-        List<JsonObjectBuilder> events = new ArrayList<>();
+        List<JsonBuilder> events = new ArrayList<>();
         for (int i = history.size() - 1; i > 0 && events.size() < MAX_EVENTS; i--) {
             ClusterSnapshot before = history.get(i - 1);
             ClusterSnapshot after = history.get(i);
@@ -223,8 +224,8 @@ final class OverviewPage {
         return events;
     }
 
-    private static JsonObjectBuilder event(String code, ClusterSnapshot cluster, long member) {
-        return new JsonObjectBuilder()
+    private static JsonBuilder event(String code, ClusterSnapshot cluster, long member) {
+        return new JsonBuilder()
                 .with("code", code)
                 .with("time", cluster.sinceMillis())
                 .with("member", cluster.nameOf(member));

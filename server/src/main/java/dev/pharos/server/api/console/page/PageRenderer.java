@@ -3,17 +3,18 @@ package dev.pharos.server.api.console.page;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.operations.MemberContext;
-import dev.pharos.server.api.console.cluster.ClusterMonitor;
-import dev.pharos.server.api.console.cluster.ClusterProblem;
-import dev.pharos.server.api.console.cluster.ClusterRules;
-import dev.pharos.server.api.console.cluster.ClusterSnapshot;
-import dev.pharos.server.api.console.cluster.DataComparison;
-import dev.pharos.server.api.console.cluster.DeletionLog;
-import dev.pharos.server.api.console.usage.ClusterUsage;
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.internal.budget.HeapBudget;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.runtime.budget.HeapBudget;
+import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.diagnostics.ClusterMonitor;
+import dev.pharos.server.diagnostics.ClusterProblem;
+import dev.pharos.server.diagnostics.ClusterRules;
+import dev.pharos.server.diagnostics.ClusterSnapshot;
+import dev.pharos.server.diagnostics.ClusterUsage;
+import dev.pharos.server.diagnostics.DataComparison;
+import dev.pharos.server.diagnostics.DeletionLog;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Tenant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,7 @@ public final class PageRenderer {
             Map.entry("sites", SitesPage::render),
             Map.entry("coordination", CoordinationPage::render),
             Map.entry("keys", KeysPage::render),
-            Map.entry("moment", request -> new JsonObjectBuilder()),
+            Map.entry("moment", request -> new JsonBuilder()),
             Map.entry("config", ConfigPage::render),
             Map.entry(POSTED_PAGE, ConfigPage::plan),
             Map.entry("undo", UndoPage::render),
@@ -64,7 +65,7 @@ public final class PageRenderer {
     public static final Set<String> NOT_STREAMED = Set.of("search", "undo", "times", "doctor", "bundle");
 
     private interface Page {
-        JsonObjectBuilder render(PageRequest request) throws InterruptedException;
+        JsonBuilder render(PageRequest request) throws InterruptedException;
     }
 
     /** Where the pages get their data. */
@@ -79,7 +80,7 @@ public final class PageRenderer {
             HeapBudget heap) {}
 
     /** The data of a page, and the revision that they show. */
-    public record Rendered(JsonObjectBuilder data, long revision) {}
+    public record Rendered(JsonBuilder data, long revision) {}
 
     private final Sources sources;
     private final FairBudget memory;
@@ -116,11 +117,11 @@ public final class PageRenderer {
     }
 
     private static Rendered render(Page page, PageRequest request) throws InterruptedException {
-        JsonObjectBuilder data = page.render(request);
+        JsonBuilder data = page.render(request);
         if (request.isPast()) {
             data.with(
                     "past",
-                    new JsonObjectBuilder()
+                    new JsonBuilder()
                             .with("revision", request.keys().revision())
                             .with("time", request.moment()));
         }
@@ -128,12 +129,12 @@ public final class PageRenderer {
     }
 
     /** Renders what the frame of every page shows: the range of revisions, and the health of the cluster. */
-    public JsonObjectBuilder status() throws InterruptedException {
+    public JsonBuilder status() throws InterruptedException {
         Map<Long, ClusterMonitor.MemberStatus> statuses = sources.cluster().statuses();
         ClusterSnapshot cluster = sources.cluster().current();
         ReadView view = sources.member().store().view();
         List<ClusterProblem> problems = ClusterRules.findProblems(cluster, statuses);
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("time", System.currentTimeMillis())
                 .with("member", cluster.nameOf(sources.member().memberId()))
                 .with("otherUrls", otherUrls(cluster))

@@ -1,8 +1,9 @@
 package dev.pharos.server.api.console.page;
 
 import dev.pharos.kvstore.mvcc.ReadView;
-import dev.pharos.server.api.console.cluster.ClusterSnapshot;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.server.diagnostics.ClusterSnapshot;
+import dev.pharos.server.diagnostics.KeyText;
+import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.time.OffsetDateTime;

@@ -1,8 +1,9 @@
 package dev.pharos.server.api.console.page;
 
+import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.kvstore.auth.Access;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.console.page.RegistryReader.Instance;
-import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.value.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,14 +51,14 @@ final class PrometheusTargets {
         return json.append(']').toString();
     }
 
-    private static Optional<JsonObjectBuilder> target(Instance instance, ServiceInstance own, String wantedPort) {
+    private static Optional<JsonBuilder> target(Instance instance, ServiceInstance own, String wantedPort) {
         Stream<String> portNames = wantedPort.isEmpty()
                 ? Stream.concat(Stream.of("metrics", "http"), own.ports().keySet().stream())
                 : Stream.of(wantedPort);
         return portNames
                 .filter(own.ports()::containsKey)
                 .findFirst()
-                .map(port -> new JsonObjectBuilder()
+                .map(port -> new JsonBuilder()
                         .with(
                                 "targets",
                                 List.of(RegistryReader.address(
@@ -65,8 +66,8 @@ final class PrometheusTargets {
                         .with("labels", labels(instance, own).with(LABEL + "port_name", port)));
     }
 
-    private static JsonObjectBuilder labels(Instance instance, ServiceInstance own) {
-        JsonObjectBuilder labels = new JsonObjectBuilder()
+    private static JsonBuilder labels(Instance instance, ServiceInstance own) {
+        JsonBuilder labels = new JsonBuilder()
                 .with(LABEL + "service", instance.service())
                 .with(LABEL + "instance", instance.id())
                 .with(LABEL + "status", instance.status())

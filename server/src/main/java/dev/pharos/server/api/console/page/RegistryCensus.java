@@ -1,10 +1,10 @@
 package dev.pharos.server.api.console.page;
 
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.mvcc.ReadView;
-import dev.pharos.wire.registry.DiscoveryKeys;
-import dev.pharos.wire.registry.SiteKeys;
-import dev.pharos.wire.registry.SiteLink;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;

@@ -1,15 +1,16 @@
 package dev.pharos.server.api.console.page;
 
+import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
+import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.formats.registry.InstanceOverride;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
-import dev.pharos.server.api.console.cluster.DeletionLog.Cause;
-import dev.pharos.server.api.console.cluster.DeletionLog.Deletion;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.console.page.RegistryReader.Instance;
-import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
-import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
-import dev.pharos.wire.registry.InstanceOverride;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.server.diagnostics.DeletionLog.Cause;
+import dev.pharos.server.diagnostics.DeletionLog.Deletion;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,8 +37,8 @@ final class ServicesPage {
     private final String service;
     private final List<String> filter;
     private final Map<String, Summary> summaries = new LinkedHashMap<>();
-    private final List<JsonObjectBuilder> instances = new ArrayList<>();
-    private final List<Map.Entry<Long, JsonObjectBuilder>> overrideLeases = new ArrayList<>();
+    private final List<JsonBuilder> instances = new ArrayList<>();
+    private final List<Map.Entry<Long, JsonBuilder>> overrideLeases = new ArrayList<>();
     private boolean isIncomplete;
 
     /** The instances of one service that match the filter. */
@@ -66,8 +67,8 @@ final class ServicesPage {
             }
         }
 
-        JsonObjectBuilder toJson(String name) {
-            return new JsonObjectBuilder()
+        JsonBuilder toJson(String name) {
+            return new JsonBuilder()
                     .with("name", name)
                     .with("instances", instances)
                     .with("available", available)
@@ -91,10 +92,10 @@ final class ServicesPage {
         }
     }
 
-    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
+    static JsonBuilder render(PageRequest request) throws InterruptedException {
         ServicesPage page = new ServicesPage(request);
         page.registry.forEachInstance(page.service, page::add);
-        JsonObjectBuilder json = new JsonObjectBuilder()
+        JsonBuilder json = new JsonBuilder()
                 .with(
                         "services",
                         page.summaries.entrySet().stream()
@@ -102,7 +103,7 @@ final class ServicesPage {
                                 .toList())
                 .with("events", page.events());
         if (!page.service.isEmpty()) {
-            List<JsonObjectBuilder> waiting = page.overridesWithoutInstance();
+            List<JsonBuilder> waiting = page.overridesWithoutInstance();
             if (!request.isPast()) {
                 request.sources().leases().addTo(page.overrideLeases);
             }
@@ -162,8 +163,8 @@ final class ServicesPage {
         return labels;
     }
 
-    private JsonObjectBuilder describe(Instance instance) {
-        JsonObjectBuilder json = describe(
+    private JsonBuilder describe(Instance instance) {
+        JsonBuilder json = describe(
                         new ParsedKey(instance.service(), KeyType.INSTANCE, instance.id()), instance.overridePair())
                 .with("key", request.show(instance.pair().key()))
                 .with("status", instance.status())
@@ -182,9 +183,9 @@ final class ServicesPage {
         return json;
     }
 
-    private JsonObjectBuilder describe(ParsedKey name, Optional<EncodedKeyValue> override) {
+    private JsonBuilder describe(ParsedKey name, Optional<EncodedKeyValue> override) {
         Bytes overrideKey = registry.key(name, KeyType.OVERRIDE);
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("id", name.id())
                 .with("overrideKey", request.show(overrideKey))
                 .with("isWritable", request.viewer().mayWrite(overrideKey))
@@ -192,9 +193,9 @@ final class ServicesPage {
     }
 
     /** A malformed override has no effect, but it can be replaced or reset. */
-    private JsonObjectBuilder describeOverride(EncodedKeyValue pair) {
+    private JsonBuilder describeOverride(EncodedKeyValue pair) {
         Optional<InstanceOverride> override = RegistryReader.decodeOverride(pair);
-        JsonObjectBuilder json = new JsonObjectBuilder()
+        JsonBuilder json = new JsonBuilder()
                 .with("status", override.flatMap(InstanceOverride::status).map(InstanceStatus::text))
                 .with("weight", override.flatMap(InstanceOverride::weight))
                 .with(
@@ -209,8 +210,8 @@ final class ServicesPage {
     }
 
     /** An override stays while its instance is gone, and would surprise whoever starts the instance again. */
-    private List<JsonObjectBuilder> overridesWithoutInstance() {
-        List<JsonObjectBuilder> overrides = new ArrayList<>();
+    private List<JsonBuilder> overridesWithoutInstance() {
+        List<JsonBuilder> overrides = new ArrayList<>();
         request.keys().scan(registry.rangeOf(service, KeyType.OVERRIDE), pair -> {
             registry.parse(pair.key(), KeyType.OVERRIDE)
                     .filter(name -> request.keys()
@@ -224,7 +225,7 @@ final class ServicesPage {
         return overrides;
     }
 
-    private List<JsonObjectBuilder> events() {
+    private List<JsonBuilder> events() {
         return request.keys().changes(registry.rangeOf(service), MAX_CHANGES).stream()
                 .filter(change -> change.isCreate() || change.kind() == Event.Kind.DELETE)
                 .takeWhile(change -> !request.isFull())
@@ -234,11 +235,11 @@ final class ServicesPage {
                 .toList();
     }
 
-    private JsonObjectBuilder describe(Event change, ParsedKey name) {
+    private JsonBuilder describe(Event change, ParsedKey name) {
         Optional<Deletion> deletion = change.isCreate()
                 ? Optional.empty()
                 : request.sources().deletions().find(change.revision());
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("service", request.counted(name.service()))
                 .with("id", request.counted(name.id()))
                 .with("revision", change.revision())

@@ -1,14 +1,14 @@
 package dev.pharos.server.api.console.page;
 
-import dev.pharos.wire.registry.DiscoveryKeys;
-import dev.pharos.wire.registry.FailoverPolicy;
-import dev.pharos.wire.registry.FailoverPolicy.Site;
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.ServiceSettings;
-import dev.pharos.wire.registry.SiteKeys;
-import dev.pharos.wire.registry.SiteLink;
-import dev.pharos.wire.registry.SiteShare;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.FailoverPolicy;
+import dev.pharos.formats.registry.FailoverPolicy.Site;
+import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.ServiceSettings;
+import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.formats.registry.SiteLink;
+import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;

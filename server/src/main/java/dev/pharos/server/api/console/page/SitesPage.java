@@ -1,13 +1,14 @@
 package dev.pharos.server.api.console.page;
 
+import dev.pharos.formats.registry.DiscoveryJsonCodec;
+import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
+import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.formats.registry.SiteLink;
+import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.kvstore.auth.Access;
-import dev.pharos.server.api.console.cluster.ClusterProblem;
-import dev.pharos.server.api.console.cluster.ProblemKind;
-import dev.pharos.wire.registry.DiscoveryJsonCodec;
-import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
-import dev.pharos.wire.registry.SiteKeys;
-import dev.pharos.wire.registry.SiteLink;
-import dev.pharos.wire.registry.SiteShare;
+import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.diagnostics.ClusterProblem;
+import dev.pharos.server.diagnostics.ProblemKind;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Instant;
@@ -138,17 +139,17 @@ final class SitesPage {
         return Instant.ofEpochMilli(request.moment().orElseGet(System::currentTimeMillis));
     }
 
-    static JsonObjectBuilder render(PageRequest request) {
+    static JsonBuilder render(PageRequest request) {
         return new SitesPage(request).render();
     }
 
-    private JsonObjectBuilder render() {
-        List<JsonObjectBuilder> services = new ArrayList<>();
+    private JsonBuilder render() {
+        List<JsonBuilder> services = new ArrayList<>();
         Optional<Bytes> stop = forEachService(service -> {
             describe(service).ifPresent(services::add);
             return services.size() < MAX_SERVICES;
         });
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with(
                         "links",
                         sites.links().stream()
@@ -158,10 +159,10 @@ final class SitesPage {
                 .with("isIncomplete", stop.isPresent() || request.keys().isOutOfTime());
     }
 
-    private Optional<JsonObjectBuilder> describe(String service) {
+    private Optional<JsonBuilder> describe(String service) {
         return Optional.of(sites.policyOf(service))
                 .filter(policy -> policy.isExported() || policy.usesOtherSites())
-                .map(policy -> new JsonObjectBuilder()
+                .map(policy -> new JsonBuilder()
                         .with("name", request.counted(service))
                         .with("isExported", policy.isExported())
                         .with(

@@ -1,24 +1,22 @@
 package dev.pharos.server.api.console.page;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.lease.LeaseCount;
 import dev.pharos.kvstore.quota.TenantQuotas.Standing;
-import dev.pharos.server.api.console.cluster.ClusterSnapshot;
-import dev.pharos.server.api.console.usage.ClusterUsage;
+import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.diagnostics.ClusterSnapshot;
+import dev.pharos.server.diagnostics.ClusterUsage;
+import dev.pharos.server.diagnostics.KeyText;
 import dev.pharos.server.observation.usage.TrafficMeter.Window;
 import dev.pharos.server.observation.usage.Usage;
 import dev.pharos.server.observation.usage.UsageTable;
 import dev.pharos.server.observation.usage.UsageTable.Dimension;
 import dev.pharos.server.observation.usage.UsageTable.Measure;
-import dev.pharos.wire.internal.budget.Quota;
-import dev.pharos.wire.internal.budget.Tenant;
-import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +32,7 @@ final class TopPage {
 
     private TopPage() {}
 
-    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
+    static JsonBuilder render(PageRequest request) throws InterruptedException {
         if (!request.viewer().isRoot()) {
             return needsRoot();
         }
@@ -53,18 +51,15 @@ final class TopPage {
                 .with("isCounting", sum.isCounting())
                 .with("users", describe(sum.table().rows(Dimension.USER), sort))
                 .with("addresses", describe(sum.table().rows(Dimension.ADDRESS), sort))
-                .with("prefixes", describe(prefixes(sum.table(), List.of(Dimension.FOLDER, Dimension.PART)), sort));
+                .with("prefixes", describe(ClusterUsage.prefixes(sum.table(), List.of(Dimension.FOLDER, Dimension.PART)), sort));
     }
 
-    static JsonObjectBuilder needsRoot() {
-        return new JsonObjectBuilder().with("needsRoot", true);
+    static JsonBuilder needsRoot() {
+        return new JsonBuilder().with("needsRoot", true);
     }
 
     static ClusterUsage.Sum sumOfMembers(PageRequest request, Window window) {
-        ClusterSnapshot cluster = request.sources().cluster().current();
-        return request.sources()
-                .usage()
-                .sumOfMembers(window, member -> !cluster.unreachable().contains(member.id()));
+        return request.sources().usage().sumOfMembers(window, request.sources().cluster().current());
     }
 
     private static <T> Optional<T> choose(PageRequest request, String name, T[] values, Function<T, String> label) {
@@ -79,16 +74,8 @@ final class TopPage {
         return chosen;
     }
 
-    /** Returns the rows of prefixes by their names as text. */
-    static Map<String, Usage> prefixes(UsageTable table, List<Dimension> dimensions) {
-        Map<String, Usage> rows = new HashMap<>();
-        dimensions.forEach(dimension -> table.rows(dimension)
-                .forEach((name, row) -> rows.put(KeyText.encode(Bytes.copyOf(name.getBytes(ISO_8859_1))), row)));
-        return rows;
-    }
-
     /** @param sort empty for the shares of all measures together */
-    static List<JsonObjectBuilder> describe(Map<String, Usage> rows, Optional<Measure> sort) {
+    static List<JsonBuilder> describe(Map<String, Usage> rows, Optional<Measure> sort) {
         ToDoubleFunction<Usage> share = Usage.weightAmong(rows.values());
         ToDoubleFunction<Usage> weight = sort.isEmpty()
                 ? share
@@ -98,7 +85,7 @@ final class TopPage {
                 .filter(row -> Arrays.stream(row.getValue().toArray()).anyMatch(sum -> sum > 0))
                 .limit(MAX_ROWS)
                 .map(row -> {
-                    JsonObjectBuilder json = new JsonObjectBuilder().with("name", row.getKey());
+                    JsonBuilder json = new JsonBuilder().with("name", row.getKey());
                     for (Measure measure : Measure.values()) {
                         json.with(measure.label(), Math.max(0, row.getValue().get(measure)));
                     }
@@ -107,7 +94,7 @@ final class TopPage {
                 .toList();
     }
 
-    static JsonObjectBuilder renderQuotas(PageRequest request) {
+    static JsonBuilder renderQuotas(PageRequest request) {
         if (!request.viewer().isRoot()) {
             return needsRoot();
         }
@@ -115,7 +102,7 @@ final class TopPage {
         Tenant owner = request.text("user").isEmpty()
                 ? new Tenant(Tenant.Kind.ADDRESS, request.text("address"))
                 : new Tenant(Tenant.Kind.USER, request.text("user"));
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with(
                         "unusedLeaseCount",
                         request.sources().member().applied().leases().countsByOwner().stream()
@@ -134,9 +121,9 @@ final class TopPage {
                                 .toList());
     }
 
-    private static JsonObjectBuilder describe(Standing standing, AuthState auth) {
+    private static JsonBuilder describe(Standing standing, AuthState auth) {
         Quota quota = standing.quota();
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with("kind", quota.subject().kind().label())
                 .with("name", KeyText.encode(quota.subject().name()))
                 .with("limits", quota.toJson())

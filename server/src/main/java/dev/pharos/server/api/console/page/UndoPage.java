@@ -1,8 +1,9 @@
 package dev.pharos.server.api.console.page;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.wire.internal.UndoPlan;
-import dev.pharos.wire.internal.UndoPlan.Step;
+import dev.pharos.kvstore.backup.UndoPlan;
+import dev.pharos.kvstore.backup.UndoPlan.Step;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.proto.pharospb.RevisionTime;
 import dev.pharos.wire.value.Bytes;
@@ -32,35 +33,35 @@ final class UndoPage {
 
     private UndoPage() {}
 
-    static JsonObjectBuilder render(PageRequest request) {
+    static JsonBuilder render(PageRequest request) {
         List<Step> steps = new ArrayList<>();
         Optional<UndoPlan> plan = plan(request, KeyRange.prefix(request.key("prefix")));
         plan.ifPresent(known -> known.forEach(steps::add));
-        JsonObjectBuilder tooLarge = new JsonObjectBuilder().with("isTooLarge", true);
+        JsonBuilder tooLarge = new JsonBuilder().with("isTooLarge", true);
         if (plan.isEmpty()
                 || steps.size() > MAX_STEPS
                 || steps.stream().filter(step -> step.action().writes()).count() > MAX_WRITES) {
             return tooLarge;
         }
-        List<JsonObjectBuilder> rows =
+        List<JsonBuilder> rows =
                 steps.stream().map(step -> describe(step, request)).toList();
-        return request.isFull() ? tooLarge : new JsonObjectBuilder().with("steps", rows);
+        return request.isFull() ? tooLarge : new JsonBuilder().with("steps", rows);
     }
 
     /** Returns the times of the revisions after one. Each period has its last revision and, if it is known, its end. */
-    static JsonObjectBuilder renderTimes(PageRequest request) {
+    static JsonBuilder renderTimes(PageRequest request) {
         List<RevisionTime> periods = request.sources()
                 .cluster()
                 .timeline()
                 .between(request.number("after").orElse(0), request.keys().revision(), System.currentTimeMillis());
-        return new JsonObjectBuilder()
+        return new JsonBuilder()
                 .with(
                         "periods",
                         periods.stream()
                                 .limit(MAX_PERIODS)
                                 .map(period -> {
                                     request.hold(PERIOD_BYTES);
-                                    return new JsonObjectBuilder()
+                                    return new JsonBuilder()
                                             .with("revision", period.getRevision())
                                             .with(
                                                     "time",
@@ -114,8 +115,8 @@ final class UndoPage {
         return stop.isPresent() || !request.tryHold(2 * bytes[0]) ? Optional.empty() : Optional.of(pairs);
     }
 
-    private static JsonObjectBuilder describe(Step step, PageRequest request) {
-        return new JsonObjectBuilder()
+    private static JsonBuilder describe(Step step, PageRequest request) {
+        return new JsonBuilder()
                 .with("key", request.show(Bytes.fromByteString(step.key())))
                 .with("action", step.action().name())
                 .with("modRevision", step.now().getModRevision())

@@ -1,0 +1,204 @@
+package dev.pharos.agent;
+
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import dev.pharos.agent.dns.DnsResponder;
+import dev.pharos.agent.dns.DnsZone;
+import dev.pharos.agent.dns.ServiceIndex;
+import dev.pharos.agent.dns.SiteIndexes;
+import dev.pharos.agent.etcd.EtcdProxy;
+import dev.pharos.agent.registration.ServiceDefinitionFolder;
+import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.formats.registry.SiteLink;
+import dev.pharos.runtime.http.HttpService;
+import dev.pharos.runtime.http.HttpService.Reply;
+import dev.pharos.runtime.http.HttpService.Request;
+import dev.pharos.runtime.process.ProgramMetrics;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Shows the health, the metrics and the registrations of the agent. It has no users, so it only listens on loopback.
+ * Thread-safe.
+ */
+public final class AgentApi implements AutoCloseable {
+    private static final String SERVICES = "/v1/services";
+    private static final int THREADS = 4;
+    private static final int METRICS_SECONDS = 5;
+    private static final int MAX_WAITING_REQUESTS = 256;
+
+    private final Sources sources;
+    private final HttpService server;
+    private final ExecutorService threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS),
+            new DefaultThreadFactory("api", true));
+
+    /**
+     * What the API shows.
+     *
+     * @param files the definitions of the operator
+     * @param registered gives those that have come through Consul's API
+     * @param sites the services of this agent's own site, and its links
+     */
+    public record Sources(
+            ServiceDefinitionFolder files,
+            Supplier<List<ServiceDefinitionFolder.Status>> registered,
+            SiteIndexes sites,
+            ProgramMetrics metrics,
+            Optional<EtcdProxy> proxy) {
+        private ServiceIndex index() {
+            return sites.local();
+        }
+
+        /** Declares the metrics of the agent's state. Call it once. */
+        public void addMetrics() {
+            metrics.add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds)
+                    .add(
+                            "refusals",
+                            "Registrations and reads that the cluster refuses.",
+                            () -> refusals().size())
+                    .add(
+                            "definitions_with_problems",
+                            "Service definitions that are invalid, or can't be registered.",
+                            this::troubledDefinitions);
+        }
+
+        /** Returns what the cluster refuses the agent's own user. No other user may make the agent look unhealthy. */
+        private List<String> refusals() {
+            List<String> refusals = new ArrayList<>();
+            index().followed().refusal().ifPresent(reason -> refusals.add("the registry refuses the agent: " + reason));
+            files.statuses().stream()
+                    .filter(status -> status.state().equals("refused"))
+                    .forEach(status -> refusals.add(status.label() + ": " + status.problem()));
+            proxy.ifPresent(proxy -> refusals.addAll(proxy.refusals()));
+            return refusals;
+        }
+
+        private Stream<ServiceDefinitionFolder.Status> statuses() {
+            return Stream.concat(files.statuses().stream(), registered.get().stream());
+        }
+
+        private double registryAgeSeconds() {
+            Duration age = index().age();
+            return age.equals(DnsZone.NEVER_FILLED) ? Double.POSITIVE_INFINITY : (double) age.toSeconds();
+        }
+
+        private double troubledDefinitions() {
+            return (double)
+                    statuses().filter(status -> !status.problem().isEmpty()).count();
+        }
+    }
+
+    /**
+     * Starts to listen.
+     *
+     * @throws IOException if the address can't be used
+     */
+    public AgentApi(InetSocketAddress address, Sources sources) throws IOException {
+        if (!address.getAddress().isLoopbackAddress()) {
+            throw new IOException("the API has no users, so it only listens on loopback addresses such as 127.0.0.1");
+        }
+        this.sources = sources;
+        this.server = new HttpService(
+                address, connection -> {}, request -> CompletableFuture.supplyAsync(() -> reply(request), threads));
+    }
+
+    private Reply reply(Request request) {
+        return switch (request.method() + " " + request.path()) {
+            case "GET /health" -> health();
+            case "GET /metrics" -> metrics();
+            case "GET " + SERVICES -> list();
+            default ->
+                Reply.text(
+                        404,
+                        "this API has GET /health, /metrics and /v1/services; programs register with a"
+                                + " file, or at --consul-addr");
+        };
+    }
+
+    private Reply list() {
+        JsonArray services = new JsonArray();
+        sources.files().statuses().forEach(status -> services.add(toJson(status, "file")));
+        sources.registered().get().forEach(status -> services.add(toJson(status, "consul")));
+        return Reply.json(
+                200,
+                new GsonBuilder()
+                        .setPrettyPrinting()
+                        .disableHtmlEscaping()
+                        .create()
+                        .toJson(services));
+    }
+
+    private static JsonObject toJson(ServiceDefinitionFolder.Status status, String source) {
+        JsonObject json = new JsonObject();
+        json.addProperty("definition", status.label());
+        json.addProperty("source", source);
+        json.addProperty("state", status.state());
+        status.instance().ifPresent(instance -> {
+            json.addProperty("service", instance.service());
+            json.addProperty("id", instance.id());
+            json.addProperty("status", instance.status().text());
+            json.addProperty("health", instance.attributes().metadata().get(InstanceAttributes.HEALTH));
+        });
+        json.addProperty("problem", status.problem().isEmpty() ? null : status.problem());
+        return json;
+    }
+
+    private Reply health() {
+        List<String> refusals = sources.refusals();
+        if (!refusals.isEmpty()) {
+            String others = refusals.size() > 1 ? " (and " + (refusals.size() - 1) + " more)" : "";
+            return Reply.text(503, refusals.get(0) + others);
+        }
+        Duration age = sources.index().age();
+        if (age.equals(DnsZone.NEVER_FILLED)) {
+            return Reply.text(503, "the registry has not answered yet");
+        }
+        return age.compareTo(DnsResponder.STALE_AFTER) > 0
+                ? Reply.text(503, "the registry last answered " + age.toSeconds() + " s ago")
+                : Reply.text(200, staleCopies().orElse("ok"));
+    }
+
+    /** The status stays 200, because all agents have the same copies, and a restart or another agent would not help. */
+    private Optional<String> staleCopies() {
+        return sources.sites()
+                .links()
+                .filter(link -> link.state() == SiteLink.State.STALE || link.state() == SiteLink.State.DROPPED)
+                .map(link -> "stale: the copy of " + link.prefix() + " from the site " + link.site() + " is "
+                        + link.describe(Instant.now()))
+                .reduce((one, other) -> one + "\n" + other);
+    }
+
+    private Reply metrics() {
+        String ofProxy = sources.proxy()
+                .map(proxy -> proxy.metrics()
+                        .completeOnTimeout("", METRICS_SECONDS, TimeUnit.SECONDS)
+                        .join())
+                .orElse("");
+        return Reply.metrics(sources.metrics().text() + ofProxy);
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        threads.shutdownNow();
+    }
+}

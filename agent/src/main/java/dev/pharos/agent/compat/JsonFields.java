@@ -1,0 +1,161 @@
+package dev.pharos.agent.compat;
+
+import static dev.pharos.agent.compat.RefusedException.require;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import java.io.StringReader;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * An object in a request, read as leniently as Consul and Eureka do: case and underscores in names don't count, null is
+ * the same as no value, and numbers may be texts. A value of the wrong kind is refused with 400. Not thread-safe.
+ */
+public final class JsonFields {
+    /** Far more than a registration needs, which must fit into an instance's key twice. */
+    public static final int MAX_LENGTH = 32 << 10;
+
+    public static final int MAX_DEPTH = 16;
+
+    private final JsonObject object;
+    private final Map<String, String> names = new HashMap<>();
+    private final Set<String> asked = new HashSet<>();
+
+    public JsonFields(JsonObject object) {
+        this.object = object;
+        object.keySet().forEach(name -> names.put(fold(name), name));
+    }
+
+    public static JsonFields parse(String text) {
+        requireSize(text.length());
+        JsonReader reader = new JsonReader(new StringReader(text));
+        reader.setStrictness(Strictness.STRICT);
+        reader.setNestingLimit(MAX_DEPTH);
+        try {
+            return new JsonFields(JsonParser.parseReader(reader).getAsJsonObject());
+        } catch (JsonParseException | IllegalStateException malformed) {
+            throw new RefusedException(
+                    400, "Request decode failed: the body is no JSON object, at " + reader.getPath());
+        }
+    }
+
+    public static void requireSize(int length) {
+        if (length > MAX_LENGTH) {
+            throw new RefusedException(413, "a registration may have " + MAX_LENGTH + " bytes");
+        }
+    }
+
+    private static String fold(String name) {
+        return name.replace("_", "").toLowerCase(Locale.ROOT);
+    }
+
+    public Optional<JsonElement> value(String name) {
+        asked.add(fold(name));
+        return Optional.ofNullable(names.get(fold(name))).map(object::get).filter(value -> !value.isJsonNull());
+    }
+
+    /** Whether a field has more than the empty value of its kind. */
+    public boolean has(String name) {
+        return value(name).filter(value -> !isEmpty(value)).isPresent();
+    }
+
+    private static boolean isEmpty(JsonElement value) {
+        if (value.isJsonObject()) {
+            return value.getAsJsonObject().asMap().values().stream().allMatch(JsonFields::isEmpty);
+        }
+        if (value.isJsonArray()) {
+            return value.getAsJsonArray().isEmpty();
+        }
+        return value.isJsonNull() || Set.of("\"\"", "0", "false").contains(value.toString());
+    }
+
+    /** Returns an empty text for a missing field. */
+    public String text(String name) {
+        return value(name).map(value -> textOf(name, value)).orElse("");
+    }
+
+    public String text(String name, String ifEmpty) {
+        return text(name).isEmpty() ? ifEmpty : text(name);
+    }
+
+    private static String textOf(String name, JsonElement value) {
+        require(value.isJsonPrimitive() || value.isJsonNull(), "Request decode failed: " + name + " must be a text");
+        return value.isJsonNull() ? "" : value.getAsString();
+    }
+
+    public long number(String name, long ifMissing, long max) {
+        String text = text(name, Long.toString(ifMissing));
+        require(
+                text.matches("\\d{1,18}") && Long.parseLong(text) <= max,
+                "Request decode failed: " + name + " must be a whole number from 0 to " + max);
+        return Long.parseLong(text);
+    }
+
+    public boolean flag(String name) {
+        String text = text(name, "false");
+        require(text.matches("(?i)true|false"), "Request decode failed: " + name + " must be true or false");
+        return Boolean.parseBoolean(text);
+    }
+
+    /** Returns an empty object for a missing field. */
+    public JsonFields object(String name) {
+        return fieldsOf(name, value(name).orElseGet(JsonObject::new));
+    }
+
+    private static JsonFields fieldsOf(String name, JsonElement value) {
+        boolean isEmpty = isEmpty(value);
+        require(value.isJsonObject() || isEmpty, "Request decode failed: " + name + " must be an object");
+        return new JsonFields(value.isJsonObject() ? value.getAsJsonObject() : new JsonObject());
+    }
+
+    private List<JsonElement> list(String name) {
+        JsonElement value = value(name).orElseGet(JsonArray::new);
+        require(value.isJsonArray(), "Request decode failed: " + name + " must be a list");
+        return value.getAsJsonArray().asList();
+    }
+
+    public List<String> texts(String name) {
+        return list(name).stream().map(value -> textOf(name, value)).toList();
+    }
+
+    public List<JsonFields> objects(String name) {
+        return list(name).stream().map(value -> fieldsOf(name, value)).toList();
+    }
+
+    /** Returns all fields, as they are spelled. */
+    public SortedMap<String, String> asTexts() {
+        SortedMap<String, String> texts = new TreeMap<>();
+        object.asMap().forEach((name, value) -> texts.put(name, textOf(name, value)));
+        return texts;
+    }
+
+    public JsonObject json() {
+        return object;
+    }
+
+    /** Whether all fields are empty. */
+    public boolean isEmpty() {
+        return isEmpty(object);
+    }
+
+    /** Refuses the fields that nobody has asked for, apart from empty ones, which newer clients add. */
+    public void refuseOthers() {
+        object.asMap()
+                .forEach((name, value) -> require(
+                        asked.contains(fold(name)) || isEmpty(value),
+                        "Request decode failed: json: unknown field \"" + name + "\""));
+    }
+}

@@ -1,0 +1,52 @@
+package dev.pharos.agent.compat;
+
+import dev.pharos.client.Client;
+import dev.pharos.runtime.http.HttpService.Request;
+import dev.pharos.wire.internal.Tenant;
+import dev.pharos.wire.value.KeyRange;
+
+/**
+ * The user behind a request.
+ *
+ * @param token {@code NAME:PASSWORD}; empty for a guest
+ * @param client has this user's permissions, and never those of the agent
+ * @param rights for what the agent serves or does by itself
+ */
+public record User(String name, String token, Client client, Rights rights) {
+    /** Whether this stands for every caller, because the cluster has no users. */
+    public boolean isGuest() {
+        return name.isEmpty();
+    }
+
+    /** Returns who is charged for a request. */
+    public Tenant tenant(Request request) {
+        return isGuest() ? request.client() : new Tenant(Tenant.Kind.USER, name);
+    }
+
+    /** Refuses the request unless the user may read all keys with this prefix. */
+    public void requireRead(String prefix) {
+        if (!rights.mayRead(prefix)) {
+            throw denied("read " + prefix, "--reads " + prefix);
+        }
+    }
+
+    /** Refuses the request unless the user may write these keys. */
+    public void requireWrite(KeyRange keys) {
+        if (!rights.mayWrite(keys)) {
+            throw denied("write " + keys.key().toUtf8(), "--keys " + keys.key().toUtf8() + ", or a shorter prefix");
+        }
+    }
+
+    private RefusedException denied(String what, String flags) {
+        return new RefusedException(
+                403,
+                "Permission denied: the user " + name + " may not " + what + "; run pharos services grant " + name + " "
+                        + flags);
+    }
+
+    /** Leaves out the password. */
+    @Override
+    public String toString() {
+        return "User[" + name + "]";
+    }
+}

@@ -1,0 +1,309 @@
+package dev.pharos.agent.compat.consul;
+
+import dev.pharos.agent.compat.Front;
+import dev.pharos.agent.compat.GuardedView;
+import dev.pharos.agent.compat.RefusedException;
+import dev.pharos.agent.compat.User;
+import dev.pharos.agent.memory.AgentMemoryPlan;
+import dev.pharos.client.Client;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.formats.registry.SiteLink;
+import dev.pharos.runtime.http.HttpService;
+import dev.pharos.runtime.http.HttpService.Reply;
+import dev.pharos.runtime.http.HttpService.Request;
+import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.proto.etcdserverpb.Member;
+import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Routes the requests of Consul's API, and lets those for services and health wait for a change. */
+public final class ConsulApi implements HttpService.Handler {
+    private static final List<String> AGENT_CHANGES = List.of(
+            "service/register",
+            "service/deregister/",
+            "service/maintenance/",
+            "maintenance",
+            "check/register",
+            "check/deregister/",
+            "check/update/",
+            "check/pass/",
+            "check/warn/",
+            "check/fail/");
+    private static final List<String> AGENT_READS =
+            List.of("self", "members", "services", "checks", "service/", "health/service/id/", "health/service/name/");
+    private static final Pattern OTHER_PATHS = Pattern.compile(
+            "(?s)/v1/(acl|agent|catalog|config|connect|coordinate|discovery-chain|event|health|internal|namespaces?"
+                    + "|operator|partitions?|peerings?|query|session|snapshot|txn)(/.*)?");
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+    private static final long STATUS_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long REVIEW_SECONDS = 5;
+
+    /** @param path one that ends with a slash takes an argument */
+    private record Route(String path, List<String> methods, Function<ConsulRequest, CompletableFuture<Reply>> action) {
+        boolean matches(String other) {
+            return path.endsWith("/") ? other.startsWith(path) : other.equals(path);
+        }
+    }
+
+    private record Members(String leader, List<String> peers) {}
+
+    private final Front front;
+    private final Client cluster;
+    private final LocalServices local;
+    private final ParkedQueries parked;
+    private final Map<String, IndexedCatalog> catalogs = new HashMap<>();
+    private final List<Route> routes = new ArrayList<>();
+    private CompletableFuture<Members> members = CompletableFuture.completedFuture(new Members("", List.of()));
+    private long membersAskedAt = System.nanoTime() - STATUS_LIFETIME_NANOS;
+
+    /**
+     * Creates the API. Call it on the front's event loop.
+     *
+     * @param cluster the agent's own client, which is only asked for the members
+     */
+    public ConsulApi(Front front, Client cluster, LocalServices local) {
+        this.front = front;
+        this.cluster = cluster;
+        this.local = local;
+        this.parked = new ParkedQueries(front.loop());
+        front.metrics().add("consul_blocked_queries", "Blocking queries that wait for a change.", parked::size);
+        front.memory().budget().measure("registrations", AgentMemoryPlan.REGISTRATION_BYTES, local::heapBytes);
+        front.onRightsChange(() -> catalogs.values().forEach(IndexedCatalog::raiseAll));
+        Future<?> unused = front.loop()
+                .scheduleWithFixedDelay(this::reviewOwners, REVIEW_SECONDS, REVIEW_SECONDS, TimeUnit.SECONDS);
+        GuardedView view = catalog(front.registry().site()).view();
+        AgentEndpoints agent = new AgentEndpoints(local, front.registry().keys(), view);
+        KeyEndpoints keys = new KeyEndpoints(front, parked, view);
+        for (CatalogQuery.Kind kind : CatalogQuery.Kind.values()) {
+            route("GET", kind.route, call -> query(kind, call, call.parseWait()));
+        }
+        route("GET PUT DELETE", "kv/", call -> keys.handle(call, siteOf(call)));
+        route(
+                "GET",
+                "catalog/datacenters",
+                call -> CompletableFuture.completedFuture(call.reply(JsonBuilder.toJson(sites()))));
+        AGENT_CHANGES.forEach(path ->
+                route("PUT", "agent/" + path, call -> onAgent(call, () -> agent.change(path, call))));
+        AGENT_READS.forEach(path -> route(
+                "GET",
+                "agent/" + path,
+                call -> onAgent(call, () -> CompletableFuture.completedFuture(agent.read(path, call)))));
+    }
+
+    /** Only a rejection by the cluster ends a registration. An outage or an overload does not. */
+    private void reviewOwners() {
+        Future<?> unused = CompletableFuture.supplyAsync(local::tokens, local.thread())
+                .thenAcceptAsync(tokens -> tokens.forEach(this::reviewOwner), front.loop());
+    }
+
+    private void reviewOwner(String token) {
+        Future<?> unused = front.userOf(token)
+                .whenCompleteAsync(
+                        (user, failure) -> {
+                            if (failure == null
+                                    || (CompletionCause.of(failure) instanceof RefusedException refused
+                                            && refused.status() == 401)) {
+                                local.review(token, Optional.ofNullable(user));
+                            }
+                        },
+                        local.thread());
+    }
+
+    private void route(String methods, String path, Function<ConsulRequest, CompletableFuture<Reply>> action) {
+        routes.add(new Route("/v1/" + path, List.of(methods.split(" ")), action));
+    }
+
+    /** Without a client, there is no reason to do it, so the queue is no longer than the number of connections. */
+    private CompletableFuture<Reply> onAgent(ConsulRequest call, Supplier<CompletableFuture<Reply>> task) {
+        return CompletableFuture.completedFuture(call.request())
+                .thenComposeAsync(
+                        request ->
+                                request.abandoned().isDone() ? CompletableFuture.failedFuture(abandoned()) : task.get(),
+                        local.thread());
+    }
+
+    static RefusedException abandoned() {
+        return new RefusedException(499, "the client is gone");
+    }
+
+    static RefusedException unknownSite(String site) {
+        return new RefusedException(
+                500, "No path to datacenter " + site + "; this agent needs --site, and its cluster a link from there");
+    }
+
+    /** @param part the first one of the path after {@code /v1/} */
+    static RefusedException unsupported(String part) {
+        String instead = switch (part) {
+            case "session" ->
+                "Sessions and locks aren't supported; use a lock of the etcd API, such as etcdctl lock, or"
+                        + " of Pharos' recipes";
+            case "txn" -> "Transactions aren't supported; use cas, or a transaction of the etcd API";
+            case "acl" ->
+                "Consul's ACLs aren't supported; create a user with pharos services grant, and send"
+                        + " NAME:PASSWORD as the token";
+            case "connect", "config", "discovery-chain", "peering", "peerings" ->
+                "Connect and its service mesh aren't supported; call the instances directly, with TLS of their own";
+            case "query" ->
+                "Prepared queries aren't supported; use a filter, or pharos services settings NAME failover=SITES";
+            case "agent" ->
+                "This command for the agent isn't supported; it reads --services-dir by itself, logs to its"
+                        + " output, and has metrics at --http-addr";
+            case "event" -> "Events aren't supported; write a key, and wait for it with a blocking query";
+            case "snapshot" -> "Consul's snapshots aren't supported; use pharos backup";
+            case "catalog" ->
+                "This part of the catalog isn't supported; register with /v1/agent/service/register, which"
+                        + " takes any address";
+            default ->
+                "This part of Consul's API isn't supported; for the cluster use pharos cluster and pharos"
+                        + " doctor, and for metrics the agent's --http-addr";
+        };
+        return new RefusedException(501, instead + " (docs/use/consul.md)");
+    }
+
+    @Override
+    public CompletableFuture<Reply> handle(Request request) {
+        String path = request.path();
+        if (path.equals("/v1/status/leader") || path.equals("/v1/status/peers")) {
+            requireMethod(request, List.of("GET"));
+            return members()
+                    .thenApply(known -> Reply.json(
+                            200,
+                            JsonBuilder.toJson(path.endsWith("leader") ? known.leader() : known.peers())
+                                    .toString()));
+        }
+        Route route =
+                routes.stream().filter(each -> each.matches(path)).findFirst().orElseThrow(() -> unknownPath(path));
+        requireMethod(request, route.methods());
+        Stream.of("ns", "partition", "peer")
+                .forEach(name -> ConsulRequest.requireDefault(
+                        name, request.parameter(name).orElse("")));
+        return user(request)
+                .thenCompose(user -> route.action()
+                        .apply(new ConsulRequest(
+                                request, user, path.substring(route.path().length()))));
+    }
+
+    private CompletableFuture<User> user(Request request) {
+        String token =
+                request.parameter("token").filter(given -> !given.isEmpty()).orElse(request.header("X-Consul-Token"));
+        return front.user(request, token).exceptionally(ConsulApi::asForbidden);
+    }
+
+    private static void requireMethod(Request request, List<String> methods) {
+        if (!methods.contains(request.method())) {
+            throw new RefusedException(
+                    405, "method " + request.method() + " not allowed; use " + String.join(" or ", methods));
+        }
+    }
+
+    private static RefusedException unknownPath(String path) {
+        Matcher other = OTHER_PATHS.matcher(path);
+        if (!other.matches()) {
+            return new RefusedException(
+                    404,
+                    "this is Consul's API, which has paths such as /v1/health/service/NAME and /v1/kv/KEY;"
+                            + " Pharos' console is at a member's /ui/");
+        }
+        return unsupported(path.contains("/connect/") ? "connect" : other.group(1));
+    }
+
+    /** Consul's clients know no 401. */
+    private static User asForbidden(Throwable failure) {
+        throw CompletionCause.of(failure) instanceof RefusedException refused && refused.status() == 401
+                ? new RefusedException(403, String.valueOf(refused.getMessage()))
+                : new CompletionException(CompletionCause.of(failure));
+    }
+
+    private String siteOf(ConsulRequest call) {
+        return call.text("dc").isEmpty() ? front.registry().site() : GuardedView.fold(call.text("dc"));
+    }
+
+    private List<String> sites() {
+        return Stream.concat(
+                        Stream.of(front.registry().site()),
+                        front.registry().links().get().stream()
+                                .map(SiteLink::site)
+                                .sorted())
+                .distinct()
+                .toList();
+    }
+
+    private IndexedCatalog catalog(String site) {
+        return catalogs.computeIfAbsent(site, first -> new IndexedCatalog(site, front, parked));
+    }
+
+    private CompletableFuture<Reply> query(CatalogQuery.Kind kind, ConsulRequest call, ConsulRequest.Wait wait) {
+        String site = siteOf(call);
+        IndexedCatalog catalog = catalog(site);
+        GuardedView view = catalog.view();
+        DiscoveryKeys keys = site.equals(front.registry().site())
+                ? front.registry().keys()
+                : new SiteKeys(site).copyOf(front.registry().keys());
+        CatalogQuery query = new CatalogQuery(kind, call, keys, local.node());
+        IndexedCatalog.Topic topic = query.topic(site);
+        return (wait.isConsistent() ? view.sync().thenCompose(synced -> view.current()) : view.current())
+                .thenCompose(ready -> {
+                    IndexedCatalog.State state = catalog.state();
+                    long index = state.indexOf(topic);
+                    query.requireRead(state);
+                    if (index <= wait.index()) {
+                        // The user's rights may change while it waits.
+                        return parked.park(topic, wait, call.request())
+                                .thenCompose(woken -> user(call.request()))
+                                .thenCompose(user -> query(
+                                        kind, new ConsulRequest(call.request(), user, call.argument()), wait.ended()));
+                    }
+                    Map<String, String> headers = ConsulRequest.headers(index, view.absence());
+                    return front.answers()
+                            .get(call.question(site, 0), index, () -> query.answer(state))
+                            .thenApply(reply -> reply.with(headers));
+                });
+    }
+
+    /** Without a leader, Consul answers with an empty text. */
+    private CompletableFuture<Members> members() {
+        if (members.isDone() && System.nanoTime() - membersAskedAt >= STATUS_LIFETIME_NANOS) {
+            membersAskedAt = System.nanoTime();
+            List<String> known = members.join().peers();
+            members = cluster.rpc()
+                    .maintenance()
+                    .status(StatusRequest.getDefaultInstance(), STATUS_TIMEOUT)
+                    .thenCombine(
+                            cluster.rpc().cluster().list(MemberListRequest.getDefaultInstance(), STATUS_TIMEOUT),
+                            (status, list) -> new Members(
+                                    list.getMembersList().stream()
+                                            .filter(member -> member.getID() == status.getLeader())
+                                            .map(ConsulApi::addressOf)
+                                            .findFirst()
+                                            .orElse(""),
+                                    list.getMembersList().stream()
+                                            .filter(member -> !member.getIsLearner())
+                                            .map(ConsulApi::addressOf)
+                                            .toList()))
+                    .exceptionally(away -> new Members("", known));
+        }
+        return members;
+    }
+
+    private static String addressOf(Member member) {
+        return member.getPeerURLsList().stream().findFirst().orElse("").replaceFirst("^\\w+://", "");
+    }
+}

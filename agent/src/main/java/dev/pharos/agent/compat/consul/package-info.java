@@ -1,0 +1,11 @@
+/**
+ * Consul's HTTP API: services and their checks, health, the catalog, and keys. It is written from Consul's
+ * documentation and from the answers of Consul 1.7.
+ *
+ * <p>As in Consul, a registration belongs to its agent, which runs its checks and keeps it on disk. That happens on the
+ * thread of {@link dev.pharos.agent.compat.consul.LocalServices}; all else belongs to the event loop of the front.
+ */
+@NullMarked
+package dev.pharos.agent.compat.consul;
+
+import org.jspecify.annotations.NullMarked;

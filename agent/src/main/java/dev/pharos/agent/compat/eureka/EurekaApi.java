@@ -1,0 +1,258 @@
+package dev.pharos.agent.compat.eureka;
+
+import static dev.pharos.agent.compat.RefusedException.require;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pharos.agent.compat.AnswerCache;
+import dev.pharos.agent.compat.Front;
+import dev.pharos.agent.compat.GuardedView;
+import dev.pharos.agent.compat.JsonFields;
+import dev.pharos.agent.compat.RefusedException;
+import dev.pharos.agent.compat.User;
+import dev.pharos.agent.compat.eureka.Applications.Entry;
+import dev.pharos.agent.compat.eureka.Applications.State;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.SiteShare;
+import dev.pharos.runtime.http.HttpService;
+import dev.pharos.runtime.http.HttpService.Reply;
+import dev.pharos.runtime.http.HttpService.Request;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Routes the requests of Eureka's API. Each caller sees the services that its user may read. */
+public final class EurekaApi implements HttpService.Handler {
+    private static final Pattern BASE = Pattern.compile("^/+eureka(/+v2)?/+");
+    private static final Pattern SLASHES = Pattern.compile("/+");
+    private static final Pattern TIME = Pattern.compile("\\d{1,18}");
+    private static final int MAX_FORWARDED_CHARS = 100;
+    private static final int MAX_CLIENTS = 100_000;
+
+    private final Front front;
+    private final DiscoveryKeys keys;
+    private final Applications applications;
+
+    /**
+     * The clients whose last fetch the delta still reaches back to. Counts alone would miss a replaced instance. Many
+     * clients can share an address, so a client is known by its connection, unless a load balancer names it.
+     */
+    private final Cache<Object, Boolean> recentClients = Caffeine.newBuilder()
+            .maximumSize(MAX_CLIENTS)
+            .expireAfterWrite(Applications.DELTA_TIME.minusSeconds(10))
+            .executor(Runnable::run)
+            .build();
+
+    /** Creates the API. Call it on the front's event loop. */
+    public EurekaApi(Front front) {
+        this.front = front;
+        this.keys = front.registry().keys();
+        this.applications = new Applications(front);
+    }
+
+    @Override
+    public CompletableFuture<Reply> handle(Request request) {
+        if (request.path().equals("/actuator/health")) {
+            return applications.view().current().thenApply(ready -> Reply.json(200, "{\"status\":\"UP\"}"));
+        }
+        Matcher base = BASE.matcher(request.path());
+        if (!base.find()) {
+            throw unknownPath();
+        }
+        List<String> path = List.of(SLASHES.split(request.path().substring(base.end())));
+        return front.user(request, "")
+                .thenCompose(user -> request.method().equals("GET")
+                        ? applications.current(user).thenCompose(state -> read(request, user, path, state))
+                        : change(request, user, path));
+    }
+
+    private static RefusedException unknownPath() {
+        return new RefusedException(
+                404,
+                "this is Eureka's API, which has paths such as /eureka/apps; Pharos' console is at a member's /ui/");
+    }
+
+    private CompletableFuture<Reply> read(Request request, User user, List<String> path, State state) {
+        EurekaFormat format = request.header("Accept").contains("json") ? EurekaFormat.JSON : EurekaFormat.XML;
+        Predicate<Entry> isReadable = entry -> user.rights().mayRead(keys.servicePrefix(entry.source.service()));
+        Supplier<Stream<Entry>> all = () -> state.instances().filter(isReadable);
+        String name = path.size() > 1 ? path.get(1) : "";
+        String forwardedFor = request.header("X-Forwarded-For");
+        Object client = List.of(
+                forwardedFor.isEmpty() || forwardedFor.length() > MAX_FORWARDED_CHARS
+                        ? request.connection()
+                        : forwardedFor,
+                request.client(),
+                user.rights());
+        boolean isDelta = path.equals(List.of("apps", "delta"));
+        boolean isRecent = isDelta && recentClients.getIfPresent(client) != null && state.hasAllChanges();
+        AnswerCache.Question question =
+                new AnswerCache.Question(request, user, List.of(path, format, user.rights(), isRecent), 0);
+        Supplier<Reply> render;
+        switch (isDelta ? "delta" : path.get(0) + "/" + (path.size() - 1)) {
+            case "apps/0" -> render = () -> format.applications(all.get(), all.get(), 1);
+            case "delta" ->
+                render = () -> format.applications(
+                        (isRecent ? state.changed().stream() : state.everything()).filter(isReadable),
+                        all.get(),
+                        state.version());
+            case "vips/1", "svips/1" -> {
+                Predicate<Entry> hasAddress =
+                        entry -> entry.hasAddress(path.get(0).equals("vips") ? "vipAddress" : "secureVipAddress", name);
+                render = () -> format.applications(
+                        all.get().filter(hasAddress), all.get().filter(hasAddress), 1);
+            }
+            case "instances/1" -> render = () -> instance(all.get(), name, format);
+            case "apps/1", "apps/2" -> {
+                Applications.Application application =
+                        state.byName().getOrDefault(GuardedView.fold(name), Applications.Application.NONE);
+                if (application.instances().stream().noneMatch(isReadable)) {
+                    user.requireRead(keys.servicePrefix(GuardedView.fold(name)));
+                    return CompletableFuture.completedFuture(Reply.empty(404));
+                }
+                Stream<Entry> readable = application.instances().stream().filter(isReadable);
+                return front.answers()
+                        .get(
+                                question,
+                                application.version(),
+                                () -> path.size() == 2
+                                        ? format.application(readable.toList())
+                                        : instance(readable, path.get(2), format));
+            }
+            default -> throw unknownPath();
+        }
+        return front.answers().get(question, state.version(), render).thenApply(reply -> {
+            if (isDelta || path.size() == 1) {
+                recentClients.put(client, true);
+            }
+            return reply;
+        });
+    }
+
+    private static Reply instance(Stream<Entry> entries, String id, EurekaFormat format) {
+        return entries.filter(entry -> entry.source.id().equals(id))
+                .findFirst()
+                .map(format::instance)
+                .orElse(Reply.empty(404));
+    }
+
+    private CompletableFuture<Reply> change(Request request, User user, List<String> path) {
+        if (path.get(0).equals("peerreplication") || path.get(0).equals("asg")) {
+            throw new RefusedException(
+                    501,
+                    "an agent is no peer of Eureka servers, and knows no scaling groups; docs/use/eureka.md"
+                            + " says how to move");
+        }
+        if (!path.get(0).equals("apps") || path.size() < 2 || path.size() > 4) {
+            throw unknownPath();
+        }
+        String service = GuardedView.fold(path.get(1));
+        if (path.size() == 2 && request.method().equals("POST")) {
+            EurekaInstance instance = parse(request);
+            require(
+                    GuardedView.fold(instance.app()).equals(service),
+                    "Mismatched appName, expecting " + path.get(1) + " but was " + instance.app());
+            requireOwnAddresses(user, instance);
+            return answer(new InstanceWriter(user, keys, service, instance.id()).register(instance), 204);
+        }
+        String action = request.method() + (path.size() > 2 ? " ID" : "") + (path.size() > 3 ? "/" + path.get(3) : "");
+        if (!Set.of("PUT ID", "DELETE ID", "PUT ID/status", "DELETE ID/status", "PUT ID/metadata")
+                .contains(action)) {
+            throw new RefusedException(405, "method " + request.method() + " not allowed for this path");
+        }
+        InstanceWriter writer = new InstanceWriter(user, keys, service, path.get(2));
+        return switch (action) {
+            case "PUT ID" ->
+                writer.heartbeat(applications.view().keys(), lastDirty(request))
+                        .thenApply(isKnown -> Reply.empty(isKnown ? 200 : 404));
+            case "DELETE ID" -> answer(writer.cancel(), 200);
+            case "PUT ID/metadata" -> answer(writer.update(instance -> withMetadata(instance, request)), 200);
+            default ->
+                answer(applications.current(user).thenCompose(state -> setStatus(request, user, path, state)), 200);
+        };
+    }
+
+    /** The view enforces this, because a user can also write its keys directly. Here, the caller learns of it. */
+    private void requireOwnAddresses(User user, EurekaInstance instance) {
+        String service = GuardedView.fold(instance.app());
+        if (!user.isGuest()
+                && !instance.limitedTo(applications.allowedAddresses(service)).equals(instance)) {
+            throw new RefusedException(
+                    403,
+                    "Permission denied: a vipAddress must be the application's name, unless an operator"
+                            + " runs pharos services settings "
+                            + service + " " + Applications.ADDRESSES + "=NAME,NAME");
+        }
+    }
+
+    private CompletableFuture<Reply> answer(CompletableFuture<Boolean> change, int status) {
+        return change.thenCompose(isKnown -> isKnown
+                ? applications.view().afterWrite().thenApply(seen -> Reply.empty(status))
+                : CompletableFuture.completedFuture(
+                        Reply.text(404, "no such instance was registered through Eureka's API")));
+    }
+
+    private static EurekaInstance parse(Request request) {
+        String body = request.body().toUtf8();
+        return EurekaInstance.parse(
+                (body.stripLeading().startsWith("<") ? EurekaXml.parse(body) : JsonFields.parse(body))
+                        .object("instance"));
+    }
+
+    private static long lastDirty(Request request) {
+        String text = request.parameter("lastDirtyTimestamp").orElse("0");
+        require(TIME.matcher(text).matches(), "lastDirtyTimestamp must be a time in milliseconds");
+        return Long.parseLong(text);
+    }
+
+    private static EurekaInstance withMetadata(EurekaInstance instance, Request request) {
+        Map<String, String> metadata = instance.metadata();
+        request.query().forEach((key, values) -> metadata.put(key, values.get(0)));
+        return EurekaInstance.parse(new JsonFields(
+                instance.with("metadata", metadata).with("actionType", "ADDED").json()));
+    }
+
+    /**
+     * An instance of this API keeps the override in its own key, so its program may set it, and it ends with the
+     * instance. Any other gets the override of an operator.
+     */
+    private CompletableFuture<Boolean> setStatus(Request request, User user, List<String> path, State state) {
+        boolean isSet = request.method().equals("PUT");
+        String value = request.parameter("value").orElse(isSet ? "" : "UNKNOWN");
+        EurekaStatus status = EurekaStatus.parse(value);
+        require(status.name().equalsIgnoreCase(value), "value must be one of " + List.of(EurekaStatus.values()));
+        long lastDirty = lastDirty(request);
+        String name = GuardedView.fold(path.get(1));
+        Optional<ServiceInstance> other = Stream.ofNullable(state.byName().get(name))
+                .flatMap(application -> application.instances().stream().map(entry -> entry.source))
+                .filter(instance -> instance.id().equals(path.get(2))
+                        && instance.site().equals(SiteShare.LOCAL)
+                        && EurekaInstance.asRegistered(instance).isEmpty())
+                .findFirst();
+        InstanceWriter writer = new InstanceWriter(
+                user, keys, other.map(ServiceInstance::service).orElse(name), path.get(2));
+        boolean isBack = !isSet || status == EurekaStatus.UP;
+        if (other.isPresent()) {
+            return writer.override(isBack ? Optional.empty() : Optional.of(InstanceStatus.MAINTENANCE));
+        }
+        CompletableFuture<Boolean> cleared =
+                isBack && writer.mayClearOverride(applications.view().keys())
+                        ? writer.override(Optional.empty())
+                        : CompletableFuture.completedFuture(true);
+        return cleared.thenCompose(done -> writer.update(instance ->
+                (isSet ? instance.status() == status : instance.override() == EurekaStatus.UNKNOWN)
+                        ? instance
+                        : instance.withStatus(status, isSet ? status : EurekaStatus.UNKNOWN)
+                                .with("lastDirtyTimestamp", Long.toString(Math.max(lastDirty, instance.lastDirty())))
+                                .with("actionType", "MODIFIED")));
+    }
+}

@@ -1,0 +1,251 @@
+package dev.pharos.agent.etcd;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import dev.pharos.agent.memory.AgentMemoryPlan;
+import dev.pharos.runtime.budget.ChargedCall;
+import dev.pharos.runtime.budget.FieldCount;
+import dev.pharos.wire.error.ErrorExplanation;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Tenant;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledHeapByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.io.ByteArrayInputStream;
+import java.net.SocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Charges connections, frames, calls and requests to the address and the connection of their client. The agent can't
+ * tell which user a token stands for. Owned by the event loop.
+ */
+final class CallLimits implements ServerInterceptor {
+
+    private static final int CONNECTION_BYTES = 10 * 1024;
+    private static final int WAITING_CALL_BYTES = 4 * 1024;
+    private static final int FRAME_OVERHEAD_BYTES = 256;
+    private static final int MAX_OPERATIONS = 10_000;
+
+    /** What a client may leave unread besides responses, which have flow control: refusals and acknowledgements. */
+    private static final int MAX_UNREAD_BYTES = 4 << 20;
+
+    private final ChargedCall.Budgets budgets;
+    private final FairBudget connectionMemory;
+    private final EventLoop loop;
+    private final Map<SocketAddress, Channel> connections = new HashMap<>();
+
+    CallLimits(AgentMemoryPlan memory, int maxRequestBytes, EventLoop loop) {
+        this.loop = loop;
+        this.connectionMemory = memory.endpointConnections();
+        this.budgets = new ChargedCall.Budgets(
+                memory.endpointCalls(maxRequestBytes),
+                memory.endpointBuffers(),
+                response -> ((byte[]) response).length);
+    }
+
+    /** Starts to charge a new connection, or closes it if its address has too many. */
+    void admit(Channel connection, GrpcHttp2ConnectionHandler grpc) {
+        SocketAddress client = connection.remoteAddress();
+        Account own = connectionMemory.open(Tenant.of(client)).evictableBy(() -> abort(connection));
+        if (client == null || !own.tryCharge(CONNECTION_BYTES)) {
+            abort(connection);
+            return;
+        }
+        Account frames = budgets.calls().open(own.tenant(), client).evictableWith(own);
+        Account waitingCalls = connectionMemory.open(own.tenant(), client);
+        connections.put(client, connection);
+        connection.closeFuture().addListener(closed -> {
+            connections.remove(client, connection);
+            own.close();
+            frames.close();
+            waitingCalls.close();
+        });
+        grpc.decoder().frameListener(new FrameCharger(grpc, frames, waitingCalls));
+        grpc.connection().addListener(new Http2ConnectionAdapter() {
+            /** gRPC would keep the stream of an ended call for as long as the client likes (RFC 9113, 8.1). */
+            @Override
+            public void onStreamHalfClosed(Http2Stream stream) {
+                if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+                    loop.execute(() -> reset(connection, grpc, stream));
+                }
+            }
+        });
+        connection.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelReadComplete(ChannelHandlerContext ctx) {
+                ctx.fireChannelReadComplete();
+                if (connection.bytesBeforeWritable() > MAX_UNREAD_BYTES) {
+                    abort(connection);
+                }
+            }
+        });
+    }
+
+    private static void reset(Channel connection, GrpcHttp2ConnectionHandler grpc, Http2Stream stream) {
+        ChannelHandlerContext ctx = connection.pipeline().context(grpc);
+        if (ctx != null && stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+            ChannelFuture unused = grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise());
+            ctx.flush();
+        }
+    }
+
+    /** Bypasses gRPC, which would wait for the client to read. */
+    private static void abort(@Nullable Channel connection) {
+        if (connection != null) {
+            connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
+        }
+    }
+
+    /** Gives gRPC a copy of each frame, which is charged until gRPC has read its message. */
+    private static final class FrameCharger extends Http2FrameListenerDecorator {
+        private final Account frames;
+        private final Account waitingCalls;
+
+        FrameCharger(GrpcHttp2ConnectionHandler grpc, Account frames, Account waitingCalls) {
+            super(grpc.decoder().frameListener());
+            this.frames = frames;
+            this.waitingCalls = waitingCalls;
+        }
+
+        /**
+         * A call is admitted by a task of the event loop, which can read calls much faster than it runs their tasks. So
+         * each call is charged until its task has run.
+         */
+        @Override
+        public void onHeadersRead(
+                ChannelHandlerContext ctx,
+                int streamId,
+                Http2Headers headers,
+                int dependency,
+                short weight,
+                boolean exclusive,
+                int padding,
+                boolean endOfStream)
+                throws Http2Exception {
+            if (!waitingCalls.tryCharge(WAITING_CALL_BYTES)) {
+                throw Http2Exception.streamError(streamId, Http2Error.REFUSED_STREAM, "too many new calls");
+            }
+            try {
+                super.onHeadersRead(ctx, streamId, headers, dependency, weight, exclusive, padding, endOfStream);
+            } finally {
+                ctx.executor().execute(() -> waitingCalls.release(WAITING_CALL_BYTES));
+            }
+        }
+
+        @Override
+        public int onDataRead(ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endOfStream)
+                throws Http2Exception {
+            int length = data.readableBytes();
+            if (!frames.tryCharge(FRAME_OVERHEAD_BYTES + length)) {
+                throw Http2Exception.streamError(streamId, Http2Error.ENHANCE_YOUR_CALM, "too many unread requests");
+            }
+            ByteBuf copy = new UnpooledHeapByteBuf(ctx.alloc(), length, length) {
+                @Override
+                protected void deallocate() {
+                    frames.release(FRAME_OVERHEAD_BYTES + length);
+                }
+            };
+            try {
+                return super.onDataRead(ctx, streamId, copy.writeBytes(data), padding, endOfStream);
+            } finally {
+                copy.release();
+            }
+        }
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        SocketAddress client = Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+        ChargedCall<Q, A> charged = new ChargedCall<>(
+                call,
+                Tenant.of(client),
+                budgets,
+                new ChargedCall.Transport(client, loop, () -> abort(connections.get(client))));
+        charged.evictableBy(() -> abort(connections.get(client)));
+        if (!charged.tryAdmit(headers)) {
+            close(call, overdrawn());
+            return new ServerCall.Listener<>() {};
+        }
+        ServerCall.Listener<Q> service =
+                Contexts.interceptCall(charged.addTo(Context.current()), charged, headers, next);
+        return charged.listen(new RequestCharger<>(charged, service));
+    }
+
+    private static StatusRuntimeException overdrawn() {
+        return ErrorExplanation.attach(
+                EtcdError.TOO_MANY_REQUESTS.toStatus(),
+                "the open calls and watches of this client fill its share of the agent's memory; end some");
+    }
+
+    private static void close(ServerCall<?, ?> call, StatusRuntimeException error) {
+        call.close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+    }
+
+    /** Counts the fields of each request before anything parses it. The service sees a refused call as cancelled. */
+    private static final class RequestCharger<Q> extends SimpleForwardingServerCallListener<Q> {
+        private final ChargedCall<Q, ?> call;
+        private boolean isRefused;
+
+        RequestCharger(ChargedCall<Q, ?> call, ServerCall.Listener<Q> service) {
+            super(service);
+            this.call = call;
+        }
+
+        @Override
+        public void onMessage(Q request) {
+            if (isRefused || call.isClosed()) {
+                return;
+            }
+            try {
+                hold((byte[]) request);
+            } catch (StatusRuntimeException refusal) {
+                isRefused = true;
+                super.onCancel();
+                close(call, refusal);
+                return;
+            }
+            super.onMessage(request);
+        }
+
+        private void hold(byte[] request) {
+            long fieldBytes = call.getMethodDescriptor().getSchemaDescriptor() instanceof Descriptor type
+                    ? FieldCount.check(new ByteArrayInputStream(request), type, MAX_OPERATIONS)
+                    : 0;
+            if (!call.tryHoldRequest(2L * request.length + fieldBytes)) {
+                throw overdrawn();
+            }
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!isRefused) {
+                super.onHalfClose();
+            }
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package dev.pharos.agent.etcd;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import dev.pharos.runtime.budget.ChargedCall;
+import dev.pharos.wire.internal.CallHeaders;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.GrpcRefusal;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.net.SocketAddress;
+import java.util.Objects;
+import java.util.Optional;
+
+/** A call of a local client, with its messages as bytes. It ends once; whatever is sent later is dropped. */
+public abstract class LocalCall extends ServerCall.Listener<byte[]> {
+
+    private final ServerCall<byte[], byte[]> call;
+    private final Caller caller;
+    private final Account memory = ChargedCall.currentAccount();
+    private final boolean requiresLeader;
+    private boolean hasSentHeaders;
+    private boolean isEnded;
+
+    protected LocalCall(ServerCall<byte[], byte[]> call, Metadata headers) {
+        this.call = call;
+        this.caller = Caller.of(headers);
+        this.requiresLeader = CallHeaders.isSet(headers, CallHeaders.HAS_LEADER);
+    }
+
+    /** Releases what the call holds. Called once, whichever side has ended it. */
+    protected abstract void onEnded();
+
+    protected final Caller caller() {
+        return caller;
+    }
+
+    /** Is charged for what the call keeps until it ends. */
+    protected final Account memory() {
+        return memory;
+    }
+
+    SocketAddress client() {
+        return Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    }
+
+    /** Whether the client wants an error instead of answers from a cluster without a leader. */
+    protected final boolean requiresLeader() {
+        return requiresLeader;
+    }
+
+    public final boolean isEnded() {
+        return isEnded;
+    }
+
+    /** Whether the client takes another response without buffering. */
+    public final boolean isReady() {
+        return !isEnded && call.isReady();
+    }
+
+    /** Lets one more request arrive. */
+    protected final void readRequest() {
+        call.request(1);
+    }
+
+    /** Parses a request, or ends the call if it is malformed. */
+    protected final <Q> Optional<Q> parse(Parser<Q> parser, byte[] request) {
+        try {
+            return Optional.of(parser.parseFrom(request));
+        } catch (InvalidProtocolBufferException malformed) {
+            end(GrpcRefusal.malformedRequest(String.valueOf(malformed.getMessage())));
+            return Optional.empty();
+        }
+    }
+
+    protected final void sendHeaders(Metadata headers) {
+        if (!hasSentHeaders && !isEnded) {
+            hasSentHeaders = true;
+            call.sendHeaders(headers);
+        }
+    }
+
+    protected final void send(byte[] response) {
+        if (!hasSentHeaders) {
+            sendHeaders(new Metadata());
+        }
+        if (!isEnded) {
+            call.sendMessage(response);
+        }
+    }
+
+    public final void end(Status status) {
+        end(status, new Metadata());
+    }
+
+    /** Doesn't change the trailers, so several calls may end with the same ones. */
+    public final void end(Status status, Metadata trailers) {
+        if (!isEnded) {
+            isEnded = true;
+            Metadata copy = new Metadata();
+            copy.merge(trailers);
+            call.close(status, copy);
+            onEnded();
+        }
+    }
+
+    @Override
+    public final void onCancel() {
+        if (!isEnded) {
+            isEnded = true;
+            onEnded();
+        }
+    }
+
+    /** Also comes if gRPC has closed the call, as it does for a request that is too large. */
+    @Override
+    public final void onComplete() {
+        onCancel();
+    }
+}

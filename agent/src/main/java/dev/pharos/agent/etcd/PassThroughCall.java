@@ -1,0 +1,291 @@
+package dev.pharos.agent.etcd;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ExtensionRegistryLite;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.pharos.client.internal.channel.ForwardedCall;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.RetryPolicy;
+import dev.pharos.wire.internal.Rpc;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.RequestOp;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes a call to the cluster and its responses back, byte for byte, unless a view can answer it. Each side is read
+ * only as fast as the other one takes the messages.
+ */
+final class PassThroughCall extends LocalCall {
+    /** Field 1 with a length: the header in all of etcd's responses. */
+    private static final int HEADER_TAG = 10;
+
+    private static final int SMALL_RESPONSE_BYTES = 16 << 10;
+
+    private final EtcdMethod method;
+    private final Metadata headers;
+    private final Context context = Context.current();
+    private final Upstream upstream;
+    private final PrefixViewReader views;
+
+    private @Nullable ForwardedCall<byte[], byte[]> forwarded;
+    private byte @Nullable [] onlyRequest;
+    private @Nullable Account unread;
+    private boolean mayHaveEffect;
+    private boolean wantsRequest;
+    private boolean wantsResponse;
+
+    PassThroughCall(
+            EtcdMethod method,
+            ServerCall<byte[], byte[]> call,
+            Metadata headers,
+            Upstream upstream,
+            PrefixViewReader views) {
+        super(call, headers);
+        this.method = method;
+        this.headers = headers;
+        this.upstream = upstream;
+        this.views = views;
+    }
+
+    void start() {
+        if (!method.isUnary()) {
+            connect(method.leaderRequirement(), RetryPolicy.ONCE);
+        }
+        readRequest();
+    }
+
+    private ForwardedCall<byte[], byte[]> connect(LeaderRequirement leader, RetryPolicy retryPolicy) {
+        ForwardedCall.Options options = new ForwardedCall.Options(
+                headers,
+                requiresLeader() ? LeaderRequirement.REQUIRED : leader,
+                retryPolicy,
+                Upstream.MAX_WAIT,
+                Optional.ofNullable(context.getDeadline()));
+        forwarded = upstream.channel().forward(method.descriptor(), options, new ResponseListener());
+        forwarded.onPartialResponse(this::admit);
+        forwarded.request(1);
+        return forwarded;
+    }
+
+    @Override
+    public void onMessage(byte[] request) {
+        if (isEnded()) {
+            return;
+        }
+        if (forwarded != null) {
+            forwarded.send(request);
+            wantsRequest = true;
+            resume();
+        } else if (onlyRequest == null) {
+            onlyRequest = request;
+            readRequest();
+        } else {
+            end(Status.INTERNAL.withDescription("a unary call has more than one request"));
+        }
+    }
+
+    @Override
+    public void onHalfClose() {
+        byte[] request = onlyRequest;
+        if (forwarded != null) {
+            forwarded.halfClose();
+        } else if (request == null) {
+            end(Status.INTERNAL.withDescription("a unary call has no request"));
+        } else if (method.is(Rpc.RANGE)) {
+            parse(RangeRequest.parser(), request).ifPresent(range -> views.read(new RangeRead(range, request)));
+        } else if (method.is(Rpc.TXN)) {
+            forwardTxn(request);
+        } else {
+            forwardUnary(request, method.leaderRequirement(), method.retryPolicy());
+        }
+    }
+
+    private void forwardTxn(byte[] request) {
+        TxnRequest txn;
+        try {
+            txn = TxnRequest.parseFrom(request);
+        } catch (InvalidProtocolBufferException malformedOrDeeplyNested) {
+            forwardUnary(request, LeaderRequirement.REQUIRED, RetryPolicy.ONCE);
+            return;
+        }
+        List<RequestOp> operations = Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .toList();
+        if (operations.stream().allMatch(RequestOp::hasRequestRange)) {
+            forwardRead(
+                    request,
+                    operations.stream().allMatch(read -> read.getRequestRange().getSerializable()));
+        } else {
+            forwardUnary(request, LeaderRequirement.REQUIRED, RetryPolicy.ONCE);
+        }
+    }
+
+    private void forwardRead(byte[] request, boolean isSerializable) {
+        forwardUnary(
+                request,
+                isSerializable ? LeaderRequirement.NOT_REQUIRED : LeaderRequirement.REQUIRED,
+                RetryPolicy.REPEATABLE);
+    }
+
+    private void forwardUnary(byte[] request, LeaderRequirement leader, RetryPolicy retryPolicy) {
+        if (!isEnded()) {
+            mayHaveEffect = retryPolicy == RetryPolicy.ONCE;
+            ForwardedCall<byte[], byte[]> call = connect(leader, retryPolicy);
+            call.send(request);
+            call.halfClose();
+        }
+    }
+
+    @Override
+    public void onReady() {
+        resume();
+    }
+
+    private void resume() {
+        if (forwarded == null || isEnded()) {
+            return;
+        }
+        if (wantsRequest && forwarded.isReady()) {
+            wantsRequest = false;
+            readRequest();
+        }
+        if (wantsResponse && isReady()) {
+            wantsResponse = false;
+            forwarded.request(1);
+        }
+    }
+
+    @Override
+    protected void onEnded() {
+        if (forwarded != null) {
+            forwarded.cancel();
+        }
+        if (method.changesPermissions()) {
+            views.onAuthChanged();
+        }
+    }
+
+    /**
+     * Charges a response, from its first bytes until the next one or the end of the call. Without room, the call ends;
+     * after a write with a timeout, which tells the client that it may have been applied.
+     */
+    private boolean admit(long responseBytes) {
+        releaseResponse();
+        if (responseBytes >= SMALL_RESPONSE_BYTES && !isEnded()) {
+            if (unread == null) {
+                context.addListener(ended -> releaseResponse(), upstream.loop());
+            }
+            unread = upstream.openResponseAccount(this);
+            if (!unread.tryCharge(responseBytes)) {
+                end((mayHaveEffect ? EtcdError.TIMEOUT : EtcdError.TOO_MANY_REQUESTS).toStatus());
+            }
+        }
+        return !isEnded();
+    }
+
+    private void releaseResponse() {
+        if (unread != null) {
+            unread.close();
+        }
+    }
+
+    private static long revisionOf(byte[] response) {
+        try {
+            CodedInputStream fields = CodedInputStream.newInstance(response);
+            return fields.readTag() == HEADER_TAG
+                    ? fields.readMessage(ResponseHeader.parser(), ExtensionRegistryLite.getEmptyRegistry())
+                            .getRevision()
+                    : 0;
+        } catch (IOException malformed) {
+            // The client will report it.
+            return 0;
+        }
+    }
+
+    private final class RangeRead implements PrefixViewReader.Read {
+        private final RangeRequest request;
+        private final byte[] encoded;
+
+        RangeRead(RangeRequest request, byte[] encoded) {
+            this.request = request;
+            this.encoded = encoded;
+        }
+
+        @Override
+        public RangeRequest request() {
+            return request;
+        }
+
+        @Override
+        public Caller caller() {
+            return PassThroughCall.this.caller();
+        }
+
+        @Override
+        public boolean refusesStale() {
+            return requiresLeader();
+        }
+
+        @Override
+        public void answer(RangeResponse response) {
+            if (admit(response.getSerializedSize())) {
+                send(response.toByteArray());
+                end(Status.OK);
+            }
+        }
+
+        @Override
+        public void fail(Status status, Metadata trailers) {
+            end(status, trailers);
+        }
+
+        @Override
+        public void forward() {
+            forwardRead(encoded, request.getSerializable());
+        }
+    }
+
+    private final class ResponseListener extends ClientCall.Listener<byte[]> {
+        @Override
+        public void onHeaders(Metadata responseHeaders) {
+            sendHeaders(responseHeaders);
+        }
+
+        @Override
+        public void onMessage(byte[] response) {
+            upstream.markAnswered();
+            if (method.isUnary()) {
+                upstream.observeRevision(revisionOf(response));
+            }
+            if (!admit(response.length)) {
+                return;
+            }
+            send(response);
+            wantsResponse = true;
+            resume();
+        }
+
+        @Override
+        public void onReady() {
+            resume();
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            end(status, trailers);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package dev.pharos.cli.etcd.commands;
+
+import dev.pharos.cli.frame.Command;
+import dev.pharos.cli.frame.CommandSyntax;
+import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.ParsedArguments;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.client.Client;
+import dev.pharos.runtime.process.ExitException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** {@code make-mirror}: mirrors keys to another cluster. */
+public final class MakeMirrorCommand implements Command {
+    private static final List<String> DESTINATION_FLAGS =
+            List.of("cert", "key", "cacert", "insecure-transport", "user", "password");
+
+    @Override
+    public CommandSyntax syntax() {
+        return new CommandSyntax(
+                "make-mirror",
+                "[options] <destination>",
+                "Makes a mirror at the destination etcd cluster",
+                Flag.string(
+                        "dest-cacert", "", "Verify certificates of TLS enabled secure servers using this CA bundle"),
+                Flag.string(
+                        "dest-cert",
+                        "",
+                        "Identify secure client using this TLS certificate file for the destination cluster"),
+                new Flag(
+                        "dest-insecure-transport",
+                        Flag.NO_SHORTHAND,
+                        Flag.ValueType.BOOL,
+                        "true",
+                        "Disable transport security for client connections"),
+                Flag.string("dest-key", "", "Identify secure client using this TLS key file"),
+                Flag.string(
+                        "dest-password",
+                        "",
+                        "Destination password for authentication (if this option is used, --dest-user should not"
+                                + " include password)"),
+                Flag.string(
+                        "dest-prefix",
+                        "",
+                        "destination prefix to mirror a prefix to a different prefix in the destination cluster"),
+                Flag.string(
+                        "dest-user",
+                        "",
+                        "Destination username[:password] for authentication (prompt if password is not supplied)"),
+                Flag.integer(
+                        "max-txn-ops",
+                        "128",
+                        "Maximum number of operations permitted in a transaction during syncing updates"),
+                Flag.bool("no-dest-prefix", "mirror key-values to the root of the destination cluster"),
+                Flag.string("prefix", "", "Key-value prefix to mirror"),
+                Flag.integer("rev", "0", "Specify the kv revision to start to mirror"));
+    }
+
+    @Override
+    public void run(RunningCommand command) throws InterruptedException {
+        if (command.positional().size() != 1) {
+            throw ExitException.badArguments("make-mirror takes one destination argument");
+        }
+        ParsedArguments arguments = command.arguments();
+        if (arguments.isTrue("no-dest-prefix")
+                && !arguments.string("dest-prefix").isEmpty()) {
+            throw ExitException.badArguments(
+                    "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
+        }
+        command.format();
+        try (Client destination = command.client(
+                destinationArguments(command.arguments()),
+                List.of(command.positional().get(0)),
+                "Destination Password: ")) {
+            new KeyMirror(command, command.client(), destination).run();
+        }
+    }
+
+    /** Moves the values of {@code --dest-*} flags to the flags for the source, which configure a client. */
+    private static ParsedArguments destinationArguments(ParsedArguments arguments) {
+        Map<String, String> values = new HashMap<>(arguments.values());
+        for (String flag : DESTINATION_FLAGS) {
+            values.remove(flag);
+            if (arguments.isSet("dest-" + flag)) {
+                values.put(flag, arguments.string("dest-" + flag));
+            }
+        }
+        values.remove("discovery-srv");
+        values.remove("auth-jwt-token");
+        values.remove("insecure-skip-tls-verify");
+        return new ParsedArguments(values, arguments.defaults(), arguments.positional(), arguments.countAfterDashes());
+    }
+}

@@ -1,0 +1,23 @@
+package dev.pharos.cli.frame;
+
+import dev.pharos.runtime.process.ExitException;
+
+/** Asks before a command destroys or overwrites something. */
+public final class Confirmation {
+    public static final Flag YES = Flag.bool("yes", "don't ask").withShorthand('y');
+    public static final Flag DRY_RUN = Flag.bool("dry-run", "only show what would happen");
+
+    private Confirmation() {}
+
+    /** Asks, and throws an {@link ExitException} unless the answer is yes or {@link #YES} is set. */
+    public static void require(RunningCommand command, String question) {
+        if (command.arguments().isTrue(YES.name())) {
+            return;
+        }
+        command.out().flush();
+        command.err().print(question + " [y/N] ").flush();
+        if (!new StandardInputReader(command).nextLineOrRest().strip().matches("(?i)y|yes")) {
+            throw ExitException.error("nothing was changed; to go on, answer yes or add --yes");
+        }
+    }
+}

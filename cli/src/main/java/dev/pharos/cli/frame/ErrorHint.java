@@ -1,0 +1,82 @@
+package dev.pharos.cli.frame;
+
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.runtime.process.ProgramLog;
+import dev.pharos.runtime.text.ByteText;
+import dev.pharos.wire.error.EtcdError;
+import java.util.Map;
+
+/** Suggests what to do about a failed call. The hint is a line of its own, because scripts may read the error. */
+public final class ErrorHint {
+    private static final String PREFIX = "Hint: ";
+
+    /** The permission that a command needs, for commands whose first argument is a key. */
+    private static final Map<String, String> PERMISSIONS =
+            Map.of("get", "read", "watch", "read", "put", "write", "del", "write");
+
+    private ErrorHint() {}
+
+    /**
+     * The hint for a failed call; empty if there is none.
+     *
+     * @param command the path of the command, such as {@code lease grant}
+     */
+    static String of(CallFailedException failure, String command, ParsedArguments arguments) {
+        if (failure.isTimeout() && !failure.endpointFailures().isEmpty()) {
+            return PREFIX + connectionHint(failure.endpointFailures());
+        }
+        if (!failure.explanation().isEmpty()) {
+            return PREFIX + ByteText.ofUnicode(failure.explanation());
+        }
+        if (failure.is(EtcdError.PERMISSION_DENIED)) {
+            return PREFIX + permissionHint(user(arguments), command, arguments);
+        }
+        if (failure.is(EtcdError.AUTH_OLD_REVISION) || failure.is(EtcdError.INVALID_AUTH_TOKEN)) {
+            return PREFIX + "the token is no longer valid: get a new one, or use --user";
+        }
+        if (failure.is(EtcdError.AUTH_FAILED)
+                && !arguments.string("password-file").isEmpty()) {
+            return PREFIX + "unless another password is given, it is read from " + arguments.string("password-file");
+        }
+        return failure.is(EtcdError.USER_EMPTY) ? of(failure) : "";
+    }
+
+    /** The hint for a call that has reached no member, or whose login is missing or wrong; empty for other failures. */
+    public static String of(CallFailedException failure) {
+        if (failure.isTimeout()) {
+            return PREFIX
+                    + connectionHint(
+                            failure.endpointFailures().isEmpty()
+                                    ? "no member has answered in time"
+                                    : failure.endpointFailures());
+        }
+        if (failure.is(EtcdError.AUTH_FAILED)) {
+            return PREFIX + "without a flag for it, the password is that of ETCDCTL_PASSWORD or ETCDCTL_PASSWORD_FILE";
+        }
+        return failure.is(EtcdError.USER_EMPTY) ? PREFIX + "authentication is enabled: add --user NAME" : "";
+    }
+
+    private static String connectionHint(String circumstances) {
+        String text = ProgramLog.namingFlags(ByteText.ofUnicode(circumstances));
+        return text.contains("--endpoints") || text.contains("--cert")
+                ? text
+                : text + ". Check --endpoints, or raise --command-timeout.";
+    }
+
+    private static String user(ParsedArguments arguments) {
+        String user = arguments.string("user");
+        int colon = user.indexOf(':');
+        return user.isEmpty() ? "the user of this token" : "the user " + (colon < 0 ? user : user.substring(0, colon));
+    }
+
+    private static String permissionHint(String user, String command, ParsedArguments arguments) {
+        String permission = PERMISSIONS.get(command);
+        if (permission == null || arguments.positional().isEmpty()) {
+            return user + " has no permission for this; use a user with the role root";
+        }
+        String key = arguments.positional().get(0);
+        return user + " has no permission to " + permission + " " + key
+                + ". A user with the role root can grant it: etcdctl role grant-permission ROLE " + permission + " "
+                + key;
+    }
+}

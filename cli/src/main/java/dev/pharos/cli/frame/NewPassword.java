@@ -1,0 +1,46 @@
+package dev.pharos.cli.frame;
+
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.text.ByteText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+
+/** Creates passwords for users that programs log in with. */
+public final class NewPassword {
+    private static final int BYTES = 16;
+
+    private NewPassword() {}
+
+    public static String random() {
+        byte[] bytes = new byte[BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    /**
+     * Returns the password in the first line of a file. A missing file is created, so that only its owner can read it.
+     *
+     * @throws ExitException if the file can't be used
+     */
+    public static String inFile(Path file) {
+        try {
+            if (!Files.exists(file)) {
+                Files.createFile(
+                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                Files.writeString(file, random() + "\n", StandardOpenOption.SYNC);
+            }
+            return Files.readString(file)
+                    .lines()
+                    .findFirst()
+                    .filter(line -> !line.isEmpty())
+                    .orElseThrow(() -> new IOException("it has no password in its first line"));
+        } catch (IOException failure) {
+            throw ExitException.error(ByteText.ofUnicode("cannot use " + file + " for the password: " + failure));
+        }
+    }
+}

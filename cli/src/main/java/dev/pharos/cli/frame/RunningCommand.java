@@ -1,0 +1,316 @@
+package dev.pharos.cli.frame;
+
+import dev.pharos.client.internal.Futures;
+import dev.pharos.cli.frame.ProcessContext.Stream;
+import dev.pharos.cli.frame.output.ByteDisplay;
+import dev.pharos.cli.frame.output.OutputBuffer;
+import dev.pharos.cli.frame.output.ResponseFormat;
+import dev.pharos.cli.frame.output.ResponseFormats;
+import dev.pharos.client.Client;
+import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.runtime.process.ExitCode;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.process.ShutdownSignals;
+import dev.pharos.runtime.text.ProgressLine;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The context of a running command: its arguments, the output, the client and the output format. The client and the
+ * format are created on first use, so that a command can check its arguments before it connects. Not thread-safe.
+ */
+public final class RunningCommand implements AutoCloseable {
+    /** Longer than the default timeout, because commands with a timeout print their own hint. */
+    private static final long HINT_DELAY_SECONDS = 6;
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final ProcessContext processContext;
+    private final OutputBuffer out;
+    private final OutputBuffer err;
+
+    private ParsedArguments arguments;
+    private boolean isEnvironmentRead;
+    private @Nullable Client client;
+    private @Nullable List<String> endpoints;
+    private @Nullable ResponseFormat format;
+    private @Nullable ShutdownSignals signals;
+
+    public RunningCommand(
+            ParsedArguments arguments, ProcessContext processContext, OutputBuffer out, OutputBuffer err) {
+        this.arguments = arguments;
+        this.processContext = processContext;
+        this.out = out;
+        this.err = err;
+    }
+
+    public ParsedArguments arguments() {
+        return arguments;
+    }
+
+    public List<String> positional() {
+        return arguments.positional();
+    }
+
+    public ProcessContext processContext() {
+        return processContext;
+    }
+
+    public OutputBuffer out() {
+        return out;
+    }
+
+    public OutputBuffer err() {
+        return err;
+    }
+
+    /** A progress line on standard error, which stays empty unless that is a terminal. */
+    public ProgressLine progress() {
+        return processContext.terminals().contains(Stream.ERR)
+                ? ProgressLine.on(text -> err.print(text).flush(), System::nanoTime)
+                : ProgressLine.disabled();
+    }
+
+    /** Prints a line to standard error while the command continues. */
+    public void printDiagnostic(String text) {
+        out.flush();
+        err.line(text).flush();
+    }
+
+    /** The arguments with the values of environment variables. */
+    private ParsedArguments withEnvironment() {
+        if (!isEnvironmentRead) {
+            isEnvironmentRead = true;
+            arguments = EnvironmentFlags.apply(arguments, processContext.environment(), err)
+                    .withFallbacks(defaultTimeouts());
+            if (arguments.isTrue("debug")) {
+                CommonFlags.FLAGS.forEach(flag -> err.line(setting(flag)));
+            }
+        }
+        return arguments;
+    }
+
+    /** The values of the flags for timeouts that suit this machine, if they are not set. */
+    public Map<String, String> defaultTimeouts() {
+        int slowdown = processContext.slowdown();
+        return Map.of("dial-timeout", 2 * slowdown + "s", "command-timeout", 5 * slowdown + "s");
+    }
+
+    private String setting(Flag flag) {
+        boolean isSecret = flag.name().equals("password") || flag.name().equals("auth-jwt-token");
+        String value = isSecret && !arguments.string(flag.name()).isEmpty() ? "***" : arguments.string(flag.name());
+        return CommonFlags.variable(flag.name()) + "="
+                + (flag.name().equals("user") ? value.replaceFirst(":.*", ":***") : value);
+    }
+
+    /**
+     * The output format.
+     *
+     * @throws ExitException if {@code --write-out} names an unknown format
+     */
+    public ResponseFormat format() {
+        if (format == null) {
+            ParsedArguments complete = withEnvironment();
+            ByteDisplay display = complete.isTrue("hex") ? ByteDisplay.HEX : ByteDisplay.PLAIN;
+            format = ResponseFormats.named(complete.string("write-out"), out, display)
+                    .orElseThrow(() -> new ExitException(ExitCode.BAD_FEATURE, "unsupported output format"));
+        }
+        return format;
+    }
+
+    /** The simple format without keys. */
+    public ResponseFormat valuesOnlyFormat() {
+        return ResponseFormats.valuesOnly(out, withEnvironment().isTrue("hex") ? ByteDisplay.HEX : ByteDisplay.PLAIN);
+    }
+
+    /**
+     * The client of the command.
+     *
+     * @throws ExitException if the flags are invalid, or authentication fails
+     */
+    public Client client() throws InterruptedException {
+        if (client == null) {
+            format();
+            Client made = clientFromFlags(withEnvironment(), "Password: ").client(endpoints());
+            client = made;
+            hintIfUnreachable(made);
+            authenticate(made);
+        }
+        return client;
+    }
+
+    /** Prints a hint if no server answers for a while. Commands without a timeout would stay silent otherwise. */
+    private void hintIfUnreachable(Client waiting) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        TimeUnit.SECONDS.sleep(HINT_DELAY_SECONDS * processContext.slowdown());
+                        // A buffer of its own, because the command may write at the same time.
+                        probe(waiting)
+                                .ifPresent(failure -> printHint(failure, "", new OutputBuffer(processContext.err())));
+                    } catch (InterruptedException impossible) {
+                        // Nothing interrupts this thread.
+                    }
+                },
+                "connection-hint");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static Optional<CallFailedException> probe(Client silent) throws InterruptedException {
+        try {
+            Futures.getResponse(silent.rpc().maintenance().status(StatusRequest.getDefaultInstance(), PROBE_TIMEOUT));
+            return Optional.empty();
+        } catch (CallFailedException failure) {
+            return Optional.of(failure);
+        }
+    }
+
+    /**
+     * Prints a hint about a failed call, if there is one.
+     *
+     * @param command the path of the command, such as {@code lease grant}
+     */
+    public void printHint(CallFailedException failure, String command) throws InterruptedException {
+        out.flush();
+        Client used = client;
+        boolean isUnclear = failure.isTimeout() && failure.endpointFailures().isEmpty();
+        printHint(isUnclear && used != null ? probe(used).orElse(failure) : failure, command, err);
+    }
+
+    private void printHint(CallFailedException failure, String command, OutputBuffer to) {
+        String hint = ErrorHint.of(failure, command, arguments);
+        if (!hint.isEmpty()) {
+            to.line(hint).flush();
+        }
+    }
+
+    /**
+     * Creates another client and authenticates it. The caller closes it.
+     *
+     * @param described the common flags for this client
+     * @param prompt the prompt for its password
+     * @throws ExitException if the flags are invalid, or authentication fails
+     */
+    public Client client(ParsedArguments described, List<String> endpoints, String prompt) throws InterruptedException {
+        Client made = clientFromFlags(described, prompt).client(endpoints);
+        try {
+            authenticate(made);
+        } catch (ExitException refused) {
+            made.close();
+            throw refused;
+        }
+        return made;
+    }
+
+    private ClientFromFlags clientFromFlags(ParsedArguments described, String prompt) {
+        return new ClientFromFlags(described, () -> PasswordPrompt.ask(this, prompt));
+    }
+
+    private static void authenticate(Client made) throws InterruptedException {
+        try {
+            made.authenticate().get();
+        } catch (ExecutionException failed) {
+            throw toExitException(ExitCode.BAD_CONNECTION, failed);
+        }
+    }
+
+    /**
+     * The endpoints from DNS SRV records if {@code --discovery-srv} is set, otherwise those of {@code --endpoints}.
+     *
+     * @throws ExitException if the domain has no such records
+     */
+    public List<String> endpoints() {
+        if (endpoints == null) {
+            ParsedArguments complete = withEnvironment();
+            List<String> found = SrvEndpointDiscovery.isEnabled(complete)
+                    ? SrvEndpointDiscovery.ofThisProcess(err).endpoints(complete)
+                    : List.of();
+            endpoints = found.isEmpty()
+                    ? complete.strings("endpoints").stream().map(String::strip).toList()
+                    : found;
+        }
+        return endpoints;
+    }
+
+    /** The timeout for short commands, {@code --command-timeout}. */
+    public Duration timeout() {
+        return withEnvironment().duration("command-timeout");
+    }
+
+    /** The timeout for commands that may take any time: none. */
+    public Duration unlimited() {
+        return RpcRequest.UNLIMITED;
+    }
+
+    /**
+     * Waits for a response. After SIGINT or SIGTERM, waits no longer than {@link #timeout}.
+     *
+     * @throws ExitException if the call fails, or there is no response in time
+     */
+    public <A> A await(CompletableFuture<A> response) throws InterruptedException {
+        try {
+            if (signals == null || signals.isReceived()) {
+                return response.get();
+            }
+            signals.awaitResponseOrSignal(response);
+            return response.get(timeout().toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException failed) {
+            throw toExitException(ExitCode.ERROR, failed);
+        } catch (TimeoutException silence) {
+            throw new ExitException(ExitCode.ERROR, EtcdError.CONTEXT_CANCELED.message());
+        }
+    }
+
+    private static ExitException toExitException(ExitCode code, ExecutionException failed) {
+        return failed.getCause() instanceof CallFailedException failure
+                ? ErrorText.toExit(code, failure)
+                : new ExitException(code, String.valueOf(failed.getCause()));
+    }
+
+    /** Starts to handle SIGINT and SIGTERM. From then on, they don't end the program by themselves. */
+    public ShutdownSignals signals() {
+        if (signals == null) {
+            signals = ShutdownSignals.listen();
+        }
+        return signals;
+    }
+
+    /** Flushes the output. If a signal asked the program to end, ends it with this exit code. */
+    public void finish(int status) {
+        out.flush();
+        err.flush();
+        if (signals != null) {
+            signals.end(status);
+        }
+    }
+
+    /** Ends the program at once, from another thread than that of the command. */
+    public void abort(ExitException exit) {
+        out.flush();
+        if (!exit.text().isEmpty()) {
+            err.line("Error: " + exit.text());
+        }
+        err.flush();
+        Runtime.getRuntime().halt(exit.status());
+    }
+
+    @Override
+    public void close() {
+        if (client != null) {
+            client.close();
+        }
+        out.flush();
+        err.flush();
+    }
+}

@@ -1,0 +1,360 @@
+package dev.pharos.cli.frame.output;
+
+import com.google.protobuf.ByteString;
+import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.ByteTextDuration;
+import dev.pharos.runtime.text.EtcdNumberFormat;
+import dev.pharos.wire.proto.authpb.Permission;
+import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
+import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleDeleteResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleGetResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleListResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleRevokePermissionResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthStatusResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserAddResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserChangePasswordResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserDeleteResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserGetResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserListResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserRevokeRoleResponse;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest.DowngradeAction;
+import dev.pharos.wire.proto.etcdserverpb.DowngradeResponse;
+import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.pharos.wire.proto.etcdserverpb.Member;
+import dev.pharos.wire.proto.etcdserverpb.MemberAddResponse;
+import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
+import dev.pharos.wire.proto.etcdserverpb.MemberPromoteResponse;
+import dev.pharos.wire.proto.etcdserverpb.MemberRemoveResponse;
+import dev.pharos.wire.proto.etcdserverpb.MemberUpdateResponse;
+import dev.pharos.wire.proto.etcdserverpb.MoveLeaderResponse;
+import dev.pharos.wire.proto.etcdserverpb.PutResponse;
+import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.etcdserverpb.ResponseOp;
+import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
+import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
+import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import dev.pharos.wire.proto.mvccpb.Event;
+import dev.pharos.wire.proto.mvccpb.KeyValue;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** {@code --write-out=simple}: short text, the default. */
+final class SimpleFormat implements ResponseFormat {
+    /** Which parts of a key-value pair to print. */
+    enum Parts {
+        KEYS_AND_VALUES,
+        VALUES
+    }
+
+    private final OutputBuffer buffer;
+    private final ByteDisplay display;
+    private final Parts parts;
+
+    SimpleFormat(OutputBuffer buffer, ByteDisplay display, Parts parts) {
+        this.buffer = buffer;
+        this.display = display;
+        this.parts = parts;
+    }
+
+    @Override
+    public String name() {
+        return "simple";
+    }
+
+    private void pair(KeyValue pair) {
+        if (parts == Parts.KEYS_AND_VALUES) {
+            buffer.line(display(pair.getKey()));
+        }
+        buffer.line(display(pair.getValue()));
+    }
+
+    private String display(ByteString bytes) {
+        String text = ByteText.of(bytes);
+        return display == ByteDisplay.HEX ? EtcdNumberFormat.escapedBytes(text) : text;
+    }
+
+    @Override
+    public void range(RangeResponse response) {
+        response.getKvsList().forEach(this::pair);
+    }
+
+    @Override
+    public void put(PutResponse response) {
+        buffer.line("OK");
+        if (response.hasPrevKv()) {
+            pair(response.getPrevKv());
+        }
+    }
+
+    @Override
+    public void deleted(DeleteRangeResponse response) {
+        buffer.line(Long.toString(response.getDeleted()));
+        response.getPrevKvsList().forEach(this::pair);
+    }
+
+    @Override
+    public void txn(TxnResponse response) {
+        buffer.line(response.getSucceeded() ? "SUCCESS" : "FAILURE");
+        for (ResponseOp part : response.getResponsesList()) {
+            buffer.line("");
+            switch (part.getResponseCase()) {
+                case RESPONSE_RANGE -> range(part.getResponseRange());
+                case RESPONSE_PUT -> put(part.getResponsePut());
+                case RESPONSE_DELETE_RANGE -> deleted(part.getResponseDeleteRange());
+                case RESPONSE_TXN -> txn(part.getResponseTxn());
+                case RESPONSE_NOT_SET -> {}
+            }
+        }
+    }
+
+    @Override
+    public void watch(WatchResponse response) {
+        for (Event event : response.getEventsList()) {
+            buffer.line(event.getType().name());
+            if (event.hasPrevKv()) {
+                pair(event.getPrevKv());
+            }
+            pair(event.getKv());
+        }
+    }
+
+    @Override
+    public void leaseGranted(LeaseGrantResponse response) {
+        buffer.line(
+                "lease " + EtcdNumberFormat.hex16(response.getID()) + " granted with TTL(" + response.getTTL() + "s)");
+    }
+
+    @Override
+    public void leaseRevoked(long lease, LeaseRevokeResponse response) {
+        buffer.line("lease " + EtcdNumberFormat.hex16(lease) + " revoked");
+    }
+
+    @Override
+    public void leaseRenewed(LeaseKeepAliveResponse response) {
+        buffer.line("lease " + EtcdNumberFormat.hex16(response.getID()) + " keepalived with TTL(" + response.getTTL()
+                + ")");
+    }
+
+    @Override
+    public void leaseTimeToLive(LeaseTimeToLiveResponse response, AttachedKeys keys) {
+        String lease = "lease " + EtcdNumberFormat.hex16(response.getID());
+        if (response.getGrantedTTL() == 0 && response.getTTL() == -1) {
+            buffer.line(lease + " already expired");
+            return;
+        }
+        buffer.print(
+                lease + " granted with TTL(" + response.getGrantedTTL() + "s), remaining(" + response.getTTL() + "s)");
+        if (keys == AttachedKeys.SHOWN) {
+            List<String> attached =
+                    response.getKeysList().stream().map(ByteText::of).toList();
+            buffer.print(", attached keys([" + String.join(" ", attached) + "])");
+        }
+        buffer.line("");
+    }
+
+    @Override
+    public void leases(LeaseLeasesResponse response) {
+        buffer.line("found " + response.getLeasesCount() + " leases");
+        response.getLeasesList().forEach(lease -> buffer.line(EtcdNumberFormat.hex16(lease.getID())));
+    }
+
+    @Override
+    public void members(MemberListResponse response) {
+        response.getMembersList().forEach(member -> buffer.line(String.join(", ", TableRows.member(member))));
+    }
+
+    private void memberChanged(String what, long member, ResponseHeader header) {
+        String cluster = EtcdNumberFormat.hexColumn(header.getClusterId());
+        buffer.line("Member " + EtcdNumberFormat.hexColumn(member) + " " + what + " cluster " + cluster);
+    }
+
+    @Override
+    public void memberAdded(MemberAddResponse response) {
+        Member member = response.getMember();
+        memberChanged(member.getIsLearner() ? "added as learner to" : "added to", member.getID(), response.getHeader());
+    }
+
+    @Override
+    public void memberRemoved(long member, MemberRemoveResponse response) {
+        memberChanged("removed from", member, response.getHeader());
+    }
+
+    @Override
+    public void memberUpdated(long member, MemberUpdateResponse response) {
+        memberChanged("updated in", member, response.getHeader());
+    }
+
+    @Override
+    public void memberPromoted(long member, MemberPromoteResponse response) {
+        memberChanged("promoted in", member, response.getHeader());
+    }
+
+    @Override
+    public void health(List<EndpointHealthResult> endpoints) {
+        for (EndpointHealthResult health : endpoints) {
+            if (health.isHealthy()) {
+                String took = ByteTextDuration.format(health.took());
+                buffer.line(health.endpoint() + " is healthy: successfully committed proposal: took = " + took);
+            }
+        }
+    }
+
+    @Override
+    public void statuses(List<EndpointResponse<StatusResponse>> endpoints) {
+        endpoints.forEach(endpoint -> buffer.line(String.join(", ", TableRows.status(endpoint))));
+    }
+
+    @Override
+    public void hashes(List<EndpointResponse<HashKVResponse>> endpoints) {
+        endpoints.forEach(endpoint -> buffer.line(String.join(", ", TableRows.hash(endpoint))));
+    }
+
+    @Override
+    public void leaderMoved(long from, long to, MoveLeaderResponse response) {
+        buffer.line("Leadership transferred from " + EtcdNumberFormat.hex(from) + " to " + EtcdNumberFormat.hex(to));
+    }
+
+    @Override
+    public void downgrade(DowngradeAction action, DowngradeResponse response) {
+        String what = switch (action) {
+            case VALIDATE -> "validate";
+            case ENABLE -> "enable";
+            case CANCEL -> "cancel";
+            case UNRECOGNIZED -> throw new IllegalStateException("no command asks for this");
+        };
+        buffer.line("Downgrade " + what + " success, cluster version " + ByteText.of(response.getVersionBytes()));
+    }
+
+    @Override
+    public void alarms(AlarmResponse response) {
+        for (AlarmMember alarm : response.getAlarmsList()) {
+            String member = EtcdNumberFormat.unsigned(alarm.getMemberID());
+            buffer.line("memberID:" + member + " alarm:" + alarm.getAlarm().name());
+        }
+    }
+
+    @Override
+    public void authStatus(AuthStatusResponse response) {
+        buffer.line("Authentication Status: " + response.getEnabled());
+        buffer.line("AuthRevision: " + EtcdNumberFormat.unsigned(response.getAuthRevision()));
+    }
+
+    @Override
+    public void userAdded(String user, AuthUserAddResponse response) {
+        buffer.line("User " + user + " created");
+    }
+
+    @Override
+    public void user(String user, AuthUserGetResponse response) {
+        buffer.line("User: " + user);
+        buffer.print("Roles:");
+        response.getRolesList().asByteStringList().forEach(role -> buffer.print(" " + ByteText.of(role)));
+        buffer.line("");
+    }
+
+    @Override
+    public void users(AuthUserListResponse response) {
+        response.getUsersList().asByteStringList().forEach(user -> buffer.line(ByteText.of(user)));
+    }
+
+    @Override
+    public void userDeleted(String user, AuthUserDeleteResponse response) {
+        buffer.line("User " + user + " deleted");
+    }
+
+    @Override
+    public void passwordChanged(AuthUserChangePasswordResponse response) {
+        buffer.line("Password updated");
+    }
+
+    @Override
+    public void roleGranted(String user, String role, AuthUserGrantRoleResponse response) {
+        buffer.line("Role " + role + " is granted to user " + user);
+    }
+
+    @Override
+    public void roleRevoked(String user, String role, AuthUserRevokeRoleResponse response) {
+        buffer.line("Role " + role + " is revoked from user " + user);
+    }
+
+    @Override
+    public void roleAdded(String role, AuthRoleAddResponse response) {
+        buffer.line("Role " + role + " created");
+    }
+
+    @Override
+    public void role(String role, AuthRoleGetResponse response) {
+        buffer.line("Role " + role);
+        boolean isRoot = role.equals("root") && response.getPermCount() == 0;
+        buffer.line("KV Read:");
+        permissions(isRoot, response, type -> type != Permission.Type.WRITE);
+        buffer.line("KV Write:");
+        permissions(isRoot, response, type -> type != Permission.Type.READ);
+    }
+
+    private void permissions(boolean isRoot, AuthRoleGetResponse response, Predicate<Permission.Type> filter) {
+        if (isRoot) {
+            buffer.line("\t[, <open ended>");
+        }
+        for (Permission permission : response.getPermList()) {
+            if (filter.test(permission.getPermType())) {
+                buffer.line("\t" + rangeText(permission));
+            }
+        }
+    }
+
+    /** Prints the key of the permission itself: that of the role root is empty, which {@link KeyRange} would change. */
+    private static String rangeText(Permission permission) {
+        KeyRange range = KeyRange.from(permission.getKey(), permission.getRangeEnd());
+        String key = ByteText.of(permission.getKey());
+        if (range.isSingle()) {
+            return key;
+        }
+        String end = range.isOpenEnded() ? "<open ended>" : text(range.rangeEnd()) + ")";
+        boolean isPrefix = !key.isEmpty() && KeyRange.prefixEnd(range.key()).equals(range.rangeEnd());
+        return "[" + key + ", " + end + (isPrefix ? " (prefix " + key + ")" : "");
+    }
+
+    private static String text(Bytes bytes) {
+        return ByteText.of(bytes.toByteArray());
+    }
+
+    @Override
+    public void roles(AuthRoleListResponse response) {
+        response.getRolesList().asByteStringList().forEach(role -> buffer.line(ByteText.of(role)));
+    }
+
+    @Override
+    public void roleDeleted(String role, AuthRoleDeleteResponse response) {
+        buffer.line("Role " + role + " deleted");
+    }
+
+    @Override
+    public void permissionGranted(String role, AuthRoleGrantPermissionResponse response) {
+        buffer.line("Role " + role + " updated");
+    }
+
+    @Override
+    public void permissionRevoked(String role, KeyRange keys, AuthRoleRevokePermissionResponse response) {
+        String what = "key " + text(keys.key());
+        if (keys.isOpenEnded()) {
+            what = "range [" + text(keys.key()) + ", <open ended>";
+        } else if (!keys.isSingle()) {
+            what = "range [" + text(keys.key()) + ", " + text(keys.rangeEnd()) + ")";
+        }
+        buffer.line("Permission of " + what + " is revoked from role " + role);
+    }
+}

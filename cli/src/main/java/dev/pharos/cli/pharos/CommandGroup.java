@@ -1,0 +1,195 @@
+package dev.pharos.cli.pharos;
+
+import dev.pharos.cli.frame.Command;
+import dev.pharos.cli.frame.CommandSyntax;
+import dev.pharos.cli.frame.CommonFlags;
+import dev.pharos.cli.frame.CompletionNode;
+import dev.pharos.cli.frame.CompletionNode.Choice;
+import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.FlagHelp;
+import dev.pharos.cli.pharos.backup.BackupCommands;
+import dev.pharos.cli.pharos.backup.RestoreCommand;
+import dev.pharos.cli.pharos.backup.UndoCommand;
+import dev.pharos.cli.pharos.cluster.ClusterCommand;
+import dev.pharos.cli.pharos.config.ConfigCommands;
+import dev.pharos.cli.pharos.operate.DoctorCommand;
+import dev.pharos.cli.pharos.operate.QuotaCommands;
+import dev.pharos.cli.pharos.operate.TopCommand;
+import dev.pharos.cli.pharos.services.AdjustInstanceCommand;
+import dev.pharos.cli.pharos.services.GrantServiceCommand;
+import dev.pharos.cli.pharos.services.ListServicesCommand;
+import dev.pharos.cli.pharos.services.RegisterServiceCommand;
+import dev.pharos.cli.pharos.services.ResetInstanceCommand;
+import dev.pharos.cli.pharos.services.ServiceSettingsCommand;
+import dev.pharos.cli.pharos.services.ServicesContext;
+import dev.pharos.cli.pharos.services.ShowServiceCommand;
+import dev.pharos.cli.pharos.services.SitesCommand;
+import dev.pharos.cli.pharos.services.WatchServicesCommand;
+import dev.pharos.runtime.text.AlignedColumns;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A subcommand of {@code pharos} that has commands of its own, or is a single one without a name, or both.
+ *
+ * @param flags those that all its commands have
+ */
+public record CommandGroup(String name, String summary, List<Flag> flags, List<Command> commands) {
+    static final Flag HELP = Flag.bool("help", "print this help").withShorthand('h');
+
+    /** Returns the group of this name. The classes of the others are not loaded. */
+    static Optional<CommandGroup> named(String name) {
+        return switch (name) {
+            case "services" -> Optional.of(services());
+            case "sites" -> Optional.of(sites());
+            case "config" ->
+                Optional.of(new CommandGroup(name, ConfigCommands.SUMMARY, ConfigCommands.FLAGS, ConfigCommands.all()));
+            case "cluster" -> Optional.of(cluster());
+            case "doctor" -> Optional.of(single(name, ServicesContext.FLAGS, new DoctorCommand()));
+            case "top" -> Optional.of(single(name, ServicesContext.CONNECTION_FLAGS, new TopCommand()));
+            case "quota" -> Optional.of(quota());
+            case "backup" ->
+                Optional.of(new CommandGroup(name, "", ServicesContext.CONNECTION_FLAGS, BackupCommands.all()));
+            case "restore" -> Optional.of(single(name, List.of(CommonFlags.OUTPUT), new RestoreCommand()));
+            case "undo" -> Optional.of(single(name, ServicesContext.CONNECTION_FLAGS, UndoCommand.create()));
+            default -> Optional.empty();
+        };
+    }
+
+    private static CommandGroup single(String name, List<Flag> flags, Command command) {
+        return new CommandGroup(name, command.syntax().summary(), flags, List.of(command));
+    }
+
+    private static CommandGroup quota() {
+        return new CommandGroup(
+                "quota",
+                "Limits users and prefixes, so that one can't stop the others. It needs the role root.\n"
+                        + "Quotas take effect at once on all members. See docs/operate/quotas.md.",
+                ServicesContext.CONNECTION_FLAGS,
+                QuotaCommands.all());
+    }
+
+    public static CommandGroup services() {
+        return new CommandGroup(
+                "services",
+                "Shows and manages the services in a registry.\n"
+                        + "Variables such as ETCDCTL_ENDPOINTS set the connection, too; a flag beats them.",
+                ServicesContext.FLAGS,
+                List.of(
+                        new ListServicesCommand(),
+                        new ShowServiceCommand(),
+                        new WatchServicesCommand(),
+                        new RegisterServiceCommand(),
+                        AdjustInstanceCommand.drain(),
+                        AdjustInstanceCommand.offline(),
+                        AdjustInstanceCommand.weight(),
+                        new ResetInstanceCommand(),
+                        new ServiceSettingsCommand(),
+                        new GrantServiceCommand()));
+    }
+
+    private static CommandGroup sites() {
+        return new CommandGroup(
+                "sites",
+                "Shows the links from other sites, and drains this one. Each command acts on the site of --endpoints.\n"
+                        + "Links run in agents: pharos agent --site b --import a=URLS. See docs/operate/sites.md.",
+                ServicesContext.FLAGS,
+                SitesCommand.all());
+    }
+
+    private static CommandGroup cluster() {
+        return new CommandGroup("cluster", ClusterCommand.SUMMARY, ClusterCommand.FLAGS, ClusterCommand.all());
+    }
+
+    Optional<Command> command(String path) {
+        return commands.stream()
+                .filter(command -> command.syntax().path().equals(path))
+                .findFirst();
+    }
+
+    /** Returns the index of the first argument that is neither a flag nor the value of a flag; -1 if there is none. */
+    int commandIndex(List<String> arguments) {
+        int index = 0;
+        while (index < arguments.size()) {
+            String argument = arguments.get(index);
+            if (!argument.startsWith("-")) {
+                return index;
+            }
+            boolean takesNext = flags.stream()
+                    .anyMatch(flag -> flag.takesValue()
+                            && (argument.equals("--" + flag.name()) || argument.equals("-" + flag.shorthand())));
+            index += takesNext ? 2 : 1;
+        }
+        return -1;
+    }
+
+    String help() {
+        AlignedColumns list = AlignedColumns.indented();
+        commands.forEach(command ->
+                list.row(command.syntax().path(), command.syntax().summary().split("\n", 2)[0]));
+        return """
+                %s
+
+                Usage:
+                  pharos %s COMMAND [flags]
+
+                Commands:
+                %s
+                Flags of all commands:
+                %s
+                Run 'pharos help %2$s COMMAND' for the arguments and flags of a command.
+                """.formatted(summary, name, list, FlagHelp.of(flags));
+    }
+
+    String help(CommandSyntax syntax) {
+        List<Flag> own = new ArrayList<>(syntax.flags());
+        own.add(HELP);
+        own.sort(Comparator.comparing(Flag::name));
+        return """
+                %s
+
+                Usage:
+                  pharos %s %s
+
+                Flags:
+                %s
+                %s
+                """.formatted(
+                        syntax.summary(),
+                        name,
+                        (syntax.path() + " [flags] " + syntax.arguments()).strip(),
+                        FlagHelp.of(own),
+                        syntax.path().isEmpty()
+                                ? "Flags for the connection and the output:\n"
+                                        + FlagHelp.of(flags).stripTrailing()
+                                : "Run 'pharos help " + name + "' for the flags of all commands.");
+    }
+
+    /** Returns the group and its commands, for a shell. */
+    List<CompletionNode> completion() {
+        List<CompletionNode> nodes = new ArrayList<>();
+        List<Choice> names = new ArrayList<>();
+        for (Command command : commands) {
+            CommandSyntax syntax = command.syntax();
+            names.add(new Choice(syntax.path(), syntax.summary().split("\n", 2)[0]));
+            nodes.add(new CompletionNode(
+                    Stream.of("pharos", name, syntax.path())
+                            .filter(word -> !word.isEmpty())
+                            .toList(),
+                    List.of(),
+                    choices(Stream.concat(syntax.flags().stream(), flags.stream()))));
+        }
+        if (command("").isEmpty()) {
+            nodes.add(0, new CompletionNode(List.of("pharos", name), names, choices(flags.stream())));
+        }
+        return nodes;
+    }
+
+    private static List<Choice> choices(Stream<Flag> some) {
+        return some.map(flag -> new Choice("--" + flag.name(), flag.description()))
+                .toList();
+    }
+}

@@ -1,0 +1,217 @@
+package dev.pharos.cli.pharos.backup;
+
+import java.time.ZoneId;
+import java.time.Clock;
+import dev.pharos.recovery.backup.StoreImage;
+import dev.pharos.recovery.backup.BackupReader;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import dev.pharos.cli.frame.Command;
+import dev.pharos.cli.frame.CommandSyntax;
+import dev.pharos.cli.frame.CommonFlags;
+import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.services.ServicesContext;
+import dev.pharos.recovery.archive.BackupArchive;
+import dev.pharos.recovery.archive.DamagedPieceException;
+import dev.pharos.recovery.archive.Piece;
+import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.backup.ContinuousBackup;
+import dev.pharos.recovery.backup.ContinuousBackup.Schedule;
+import dev.pharos.recovery.backup.Moment;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.process.RawProcessArguments;
+import dev.pharos.runtime.text.AlignedColumns;
+import dev.pharos.runtime.text.FileErrorText;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The commands of {@code pharos backup}. */
+public final class BackupCommands {
+    public static final Flag KEY_FILE = Flag.string(
+            "encryption-key-file", "", "file with the key of an encrypted backup, from: openssl rand -base64 32");
+    public static final Flag TO_MOMENT = Flag.string("to", "", Moment.FORMS + "; by default the latest");
+
+    /** As long as the sessions of etcd's Go client, the longest default that we know of. */
+    public static final Flag LEASE_WAIT = Flag.duration(
+            "lease-wait",
+            "60s",
+            "how long the members wait at their first start: the longest TTL of your locks; 0s if the former"
+                    + " cluster has been down for longer than that");
+
+    static final Flag FROM = Flag.string(
+            "from", "", "the directory or s3://BUCKET/FOLDER of pharos backup, or a file of etcdctl snapshot save");
+
+    private BackupCommands() {}
+
+    public static List<Command> all() {
+        CommandSyntax backup = new CommandSyntax(
+                "",
+                "--to DIR|s3://BUCKET/FOLDER",
+                """
+                Keeps a backup current until it is stopped: snapshots, and every few seconds the changes
+                It needs the role root. For S3, set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and AWS_REGION or
+                AWS_ENDPOINT_URL. "pharos backup list" shows what a backup has, and "pharos backup verify" tries a
+                restore. See docs/operate/backup.md.""",
+                Flag.string("to", "", "where the backup is kept; one place for each cluster"),
+                KEY_FILE,
+                Flag.string("snapshot-interval", "6h", "the time between snapshots"),
+                Flag.string("retention", "7d", "how far back a restore can go; older files are deleted"),
+                Flag.bool("snapshot-now", "begin with a snapshot, for example because files of the backup are damaged"),
+                Flag.bool("once", "bring the backup up to date, and end"));
+        CommandSyntax list = new CommandSyntax(
+                "list", "--from BACKUP", "Shows which times and revisions a backup has", FROM, KEY_FILE);
+        return List.of(
+                Command.of(backup, BackupCommands::backUp),
+                Command.of(list, BackupCommands::list),
+                new VerifyCommand());
+    }
+
+    static String required(RunningCommand command, String flag) {
+        return command.arguments()
+                .optionalString(flag)
+                .orElseThrow(() ->
+                        ExitException.badArguments("--" + flag + " is missing; run the command with --help for usage"));
+    }
+
+    /** Returns the backup at a place that the user has named, with the key and the credentials of this command. */
+    public static BackupReader.Source source(RunningCommand command, String place) {
+        return new BackupReader.Source(
+                place,
+                command.arguments().optionalString(KEY_FILE.name()).map(RawProcessArguments::path),
+                command.processContext().environment());
+    }
+
+    /** Reads the state of a moment from a backup, and shows the progress and warnings. */
+    public static StoreImage read(RunningCommand command, String place, Moment moment, WorkFolder work)
+            throws IOException, InterruptedException {
+        return BackupReader.read(source(command, place), moment, work, command.progress(), command::printDiagnostic);
+    }
+
+    /** Returns the value of {@code --to}. */
+    public static Moment moment(RunningCommand command) {
+        return command.arguments()
+                .optionalString("to")
+                .map(text -> Moment.parse("to", text, Clock.system(ZoneId.systemDefault())))
+                .orElse(new Moment.Latest());
+    }
+
+    public static Duration leaseWait(RunningCommand command) {
+        Duration leaseWait = command.arguments().duration(LEASE_WAIT.name());
+        if (leaseWait.isNegative()) {
+            throw ExitException.badArguments("--lease-wait must not be negative");
+        }
+        return leaseWait;
+    }
+
+    private static Duration age(RunningCommand command, String flag) {
+        String text = command.arguments().string(flag);
+        try {
+            Duration age = Moment.parseAge(text);
+            if (age.compareTo(Duration.ofSeconds(1)) >= 0) {
+                return age;
+            }
+        } catch (IllegalArgumentException malformed) {
+            // The message below covers it.
+        }
+        throw ExitException.badArguments(
+                "--" + flag + " takes at least 1s, such as 90m, 12h or 7d; not \"" + text + "\"");
+    }
+
+    private static void backUp(RunningCommand command) throws InterruptedException {
+        if (!command.positional().isEmpty()) {
+            throw ExitException.badArguments(
+                    "unknown command " + command.positional().get(0)
+                            + "; there are list and verify, and without one --to names the place");
+        }
+        Schedule schedule = new Schedule(
+                age(command, "snapshot-interval"),
+                command.arguments().isTrue("snapshot-now"),
+                age(command, "retention"));
+        String place = required(command, "to");
+        try (ServicesContext cluster = ServicesContext.connect(command);
+                WorkFolder work = WorkFolder.create(command.processContext().environment());
+                BackupArchive archive = source(command, place).openArchive(work);
+                ContinuousBackup backup =
+                        new ContinuousBackup(cluster.access(), archive, work, schedule, text -> log(cluster, text))) {
+            if (command.arguments().isTrue("once")) {
+                backup.runOnce();
+            } else {
+                backup.runUntil(command::signals);
+            }
+            log(cluster, "the backup in " + archive + " goes up to revision " + backup.revision());
+        } catch (IOException failure) {
+            throw ExitException.error(FileErrorText.of(failure));
+        }
+    }
+
+    private static void log(ServicesContext cluster, String text) {
+        synchronized (cluster) {
+            cluster.warn(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + text);
+        }
+    }
+
+    private static void list(RunningCommand command) {
+        String place = required(command, "from");
+        ServicesContext.positional(command, 0, 0);
+        AlignedColumns table = AlignedColumns.withHead("FROM", "TO", "FIRST REVISION", "LAST REVISION", "SNAPSHOTS");
+        JsonArray rows = new JsonArray();
+        try (WorkFolder work = WorkFolder.create(command.processContext().environment());
+                BackupArchive archive = source(command, place).openArchive(work)) {
+            List<Span> spans = spans(archive);
+            try {
+                Optional<Piece> unused = archive.latest();
+            } catch (DamagedPieceException damage) {
+                command.printDiagnostic("warning: the file " + damage.getMessage());
+            }
+            for (Span span : spans) {
+                Piece first = span.first();
+                Piece last = span.last();
+                JsonObject row = new JsonObject();
+                row.addProperty("from", first.time().toString());
+                row.addProperty("to", last.time().toString());
+                row.addProperty("firstRevision", first.revision());
+                row.addProperty("lastRevision", last.revision());
+                row.addProperty("snapshots", span.snapshots());
+                rows.add(row);
+                table.row(row.asMap().values().stream()
+                        .map(JsonElement::getAsString)
+                        .toArray(String[]::new));
+            }
+        } catch (IOException failure) {
+            throw ExitException.error(FileErrorText.of(failure));
+        }
+        command.out().print(CommonFlags.isJsonOutput(command.arguments()) ? rows + "\n" : table.toString());
+    }
+
+    /** Moments that can be restored, without a gap. */
+    private record Span(Piece first, Piece last, int snapshots) {}
+
+    /** Goes by the names of the files. */
+    private static List<Span> spans(BackupArchive archive) throws IOException {
+        List<Span> spans = new ArrayList<>();
+        List<Piece> changes = List.of();
+        for (Piece snapshot : archive.snapshots()) {
+            Span before = spans.isEmpty() ? null : spans.get(spans.size() - 1);
+            if (before == null || !before.first().series().equals(snapshot.series())) {
+                changes = archive.changes(snapshot.series(), 0);
+            } else if (before.last().revision() >= snapshot.revision()) {
+                spans.set(
+                        spans.size() - 1,
+                        new Span(before.first(), BackupArchive.reach(snapshot, changes), before.snapshots() + 1));
+                continue;
+            }
+            spans.add(new Span(snapshot, BackupArchive.reach(snapshot, changes), 1));
+        }
+        if (spans.isEmpty()) {
+            throw new IllegalStateException("there is no backup in " + archive);
+        }
+        return spans;
+    }
+}

@@ -1,0 +1,141 @@
+package dev.pharos.cli.pharos.backup;
+
+import com.google.gson.JsonObject;
+import dev.pharos.cli.frame.Command;
+import dev.pharos.cli.frame.CommandSyntax;
+import dev.pharos.cli.frame.CommonFlags;
+import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.ParsedArguments;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.services.ServicesContext;
+import dev.pharos.kvstore.cluster.InitialCluster;
+import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.backup.Moment;
+import dev.pharos.recovery.backup.NewCluster;
+import dev.pharos.recovery.backup.StoreImage;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.process.RawProcessArguments;
+import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.FileErrorText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
+
+/** {@code pharos restore}: builds the data directories of a member or a cluster from a backup. */
+public final class RestoreCommand implements Command {
+    @Override
+    public CommandSyntax syntax() {
+        return new CommandSyntax(
+                "",
+                "--from BACKUP [--to MOMENT]",
+                """
+                Builds the data directory of a member, or of each member of a cluster, from a backup
+                It needs no cluster, and overwrites nothing. Stop the former members before you start the new ones.
+                For example: pharos restore --from /backups --to 10m --data-dir /var/lib/pharos
+                For a cluster of "pharos cluster", use "pharos cluster restore". See docs/operate/recovery.md.""",
+                BackupCommands.FROM,
+                BackupCommands.TO_MOMENT,
+                BackupCommands.KEY_FILE,
+                BackupCommands.LEASE_WAIT,
+                Flag.string("data-dir", "restored", "the new directory; for several members it gets one for each"),
+                Flag.string("wal-dir", "", "a separate, empty directory for the log of a single member"),
+                Flag.string("name", "default", "the name of a single member"),
+                Flag.string("initial-advertise-peer-urls", "http://localhost:2380", "the peer URLs of a single member"),
+                Flag.string(
+                        "initial-cluster", "", "all members, as NAME=PEER-URL,..., in place of the last two flags"));
+    }
+
+    @Override
+    public void run(RunningCommand command) throws InterruptedException {
+        ServicesContext.positional(command, 0, 0);
+        ParsedArguments arguments = command.arguments();
+        boolean isJson = CommonFlags.isJsonOutput(arguments);
+        String members = members(arguments);
+        Map<String, Path> dirs = dataDirs(arguments, members);
+        Optional<Path> walDir = arguments.optionalString("wal-dir").map(RawProcessArguments::path);
+        if (walDir.isPresent() && dirs.size() > 1) {
+            throw ExitException.badArguments("--wal-dir is for a single member; move each member/wal afterwards");
+        }
+        dirs.values().forEach(dir -> requireUnused(DataDir.at(dir, walDir)));
+        Moment moment = BackupCommands.moment(command);
+        try (WorkFolder work = WorkFolder.create(command.processContext().environment())) {
+            StoreImage image = BackupCommands.read(command, BackupCommands.required(command, "from"), moment, work);
+            NewCluster cluster = NewCluster.of(image, BackupCommands.leaseWait(command), work, command.progress());
+            for (Map.Entry<String, Path> dir : dirs.entrySet()) {
+                cluster.writeMember(dir.getValue(), walDir, dir.getKey(), members, command.progress());
+            }
+            command.out()
+                    .print(ByteText.ofUnicode(
+                            isJson ? json(image, cluster, dirs) : text(image, cluster, dirs, members)));
+        } catch (IOException failure) {
+            throw ExitException.error(FileErrorText.of(failure));
+        }
+    }
+
+    private static String members(ParsedArguments arguments) {
+        String single = arguments
+                .string("initial-advertise-peer-urls")
+                .replaceAll("(^|,)", "$1" + Matcher.quoteReplacement(arguments.string("name")) + "=");
+        String members =
+                ByteText.toUnicode(arguments.optionalString("initial-cluster").orElse(single));
+        if (!Stream.of(members.split(",", -1)).allMatch(member -> member.matches("[^=]+=\\w+://.+"))) {
+            throw ExitException.badArguments(
+                    "each member needs a name and a peer URL, as in m1=https://10.0.0.1:2380; not " + members);
+        }
+        return members;
+    }
+
+    private static Map<String, Path> dataDirs(ParsedArguments arguments, String members) {
+        Path root = RawProcessArguments.path(arguments.string("data-dir"));
+        Set<String> names = ExitException.checkingArguments(() -> InitialCluster.parse(members))
+                .members()
+                .keySet();
+        if (names.size() > 1 && arguments.isSet("name")) {
+            throw ExitException.badArguments(
+                    "leave out --name: all members must come from one run, so that they get the"
+                            + " same revision and leases. Run it once, and copy each member's directory to"
+                            + " its machine");
+        }
+        Map<String, Path> dirs = new TreeMap<>();
+        names.forEach(name -> dirs.put(name, names.size() == 1 ? root : root.resolve(name)));
+        return dirs;
+    }
+
+    private static void requireUnused(DataDir dir) {
+        for (Path used : List.of(dir.member(), dir.log())) {
+            String[] content = used.toFile().list((parent, name) -> !name.equals("lost+found"));
+            if (content != null && content.length > 0) {
+                throw new IllegalStateException(
+                        used + " has the data of a member; move it away, or choose another directory");
+            }
+        }
+    }
+
+    private static String text(StoreImage image, NewCluster cluster, Map<String, Path> dirs, String members) {
+        StringBuilder text =
+                new StringBuilder("Restored " + cluster.keys() + " keys, as they were at " + image + ".\n");
+        text.append(cluster.consequences()).append("Stop all members of the former cluster. Then ");
+        text.append(dirs.size() == 1 ? "start this one" : "copy each directory to its machine, and start all");
+        text.append(", with your flags for addresses and TLS, and with --wal-dir if you gave one:\n");
+        dirs.forEach((name, dir) -> text.append("  pharos --name " + name + " --data-dir " + dir
+                + " --initial-advertise-peer-urls " + NewCluster.peerUrls(members, name) + "\n"));
+        return text + (dirs.size() == 1 ? NewCluster.howToGrow(members) : "");
+    }
+
+    private static String json(StoreImage image, NewCluster cluster, Map<String, Path> dirs) {
+        JsonObject json = image.toJson();
+        json.addProperty("newRevision", cluster.revision());
+        json.addProperty("keys", cluster.keys());
+        JsonObject paths = new JsonObject();
+        dirs.forEach((name, dir) -> paths.addProperty(name, dir.toString()));
+        json.add("dataDirs", paths);
+        return json + "\n";
+    }
+}

@@ -1,0 +1,144 @@
+package dev.pharos.cli.pharos.backup;
+
+import com.google.gson.JsonObject;
+import dev.pharos.cli.frame.Command;
+import dev.pharos.cli.frame.CommandSyntax;
+import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.services.ServicesContext;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.kvstore.backend.Backend;
+import dev.pharos.kvstore.backend.BackendCursor;
+import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.ColumnFamily;
+import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.kvstore.mvcc.record.CurrentRow;
+import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.backup.Moment;
+import dev.pharos.recovery.backup.NewCluster;
+import dev.pharos.recovery.backup.StoreImage;
+import dev.pharos.recovery.undo.KeyPages;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.text.FileErrorText;
+import dev.pharos.runtime.text.ProgressLine;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.mvccpb.KeyValue;
+import dev.pharos.wire.value.KeyRange;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/** {@code pharos backup verify}: restores into a temporary directory, and compares the keys with the cluster's. */
+final class VerifyCommand implements Command {
+    @Override
+    public CommandSyntax syntax() {
+        return new CommandSyntax(
+                "verify",
+                "--from BACKUP",
+                """
+                Restores a backup into a temporary directory, and compares a hash of its keys with the cluster's
+                The cluster must still have that revision. The exit status is 0 only if they are equal.""",
+                BackupCommands.FROM,
+                BackupCommands.TO_MOMENT,
+                BackupCommands.KEY_FILE,
+                Flag.bool("offline", "only restore it, which checks all checksums; for when there is no cluster"));
+    }
+
+    @Override
+    public void run(RunningCommand command) throws InterruptedException {
+        ServicesContext.positional(command, 0, 0);
+        Moment moment = BackupCommands.moment(command);
+        try (ServicesContext cluster = ServicesContext.connect(command);
+                WorkFolder work = WorkFolder.create(command.processContext().environment())) {
+            StoreImage image = BackupCommands.read(command, BackupCommands.required(command, "from"), moment, work);
+            ProgressLine progress = command.progress();
+            KeysHash restored = restore(image, work, progress);
+            boolean isCompared = !command.arguments().isTrue("offline");
+            if (isCompared) {
+                compare(restored, image, cluster, progress);
+            }
+            progress.clear();
+            JsonObject json = image.toJson();
+            json.addProperty("keys", restored.count);
+            json.addProperty("hash", restored.text());
+            json.addProperty("compared", isCompared);
+            cluster.print(
+                    () -> "The backup restores " + image + ": " + restored + ".\n"
+                            + (isCompared
+                                    ? "The cluster had the same at that revision.\n"
+                                    : "It was not compared with a cluster.\n"),
+                    () -> json);
+        } catch (IOException failure) {
+            throw ExitException.error(FileErrorText.of(failure));
+        }
+    }
+
+    private static KeysHash restore(StoreImage image, WorkFolder work, ProgressLine progress) throws IOException {
+        DataDir dir = DataDir.at(work.newPath(), Optional.empty());
+        // Without a wait, the keys of all leases are kept.
+        NewCluster.of(image, Duration.ZERO, work, progress)
+                .writeMember(dir.root(), Optional.empty(), "verify", "verify=http://127.0.0.1:2380", progress);
+        progress.show("building the store");
+        dir.lock(Duration.ZERO, BackendOptions.defaults()).close();
+        return Backend.readVerified(dir.store(), rows -> {
+            KeysHash hash = new KeysHash();
+            try (BackendCursor row = rows.scan(ColumnFamily.CURRENT)) {
+                while (row.next()) {
+                    hash.add(
+                            EncodedKeyValue.decode(CurrentRow.parse(row.value()).pair())
+                                    .toMessage());
+                }
+            }
+            return hash;
+        });
+    }
+
+    private static void compare(KeysHash restored, StoreImage image, ServicesContext cluster, ProgressLine progress) {
+        KeysHash actual = new KeysHash();
+        try {
+            for (KeyValue pair : new KeyPages(cluster.access(), KeyRange.all(), image.revision())) {
+                actual.add(pair);
+                progress.showPercentage("comparing", actual.count, restored.count);
+            }
+        } catch (CallFailedException failure) {
+            throw new IllegalStateException(
+                    "the backup restores " + image + ", but the cluster can't be compared with it: "
+                            + (failure.is(EtcdError.COMPACTED)
+                                    ? "it has compacted that revision"
+                                    : failure.getMessage())
+                            + "; to do without, add --offline",
+                    failure);
+        }
+        if (!actual.text().equals(restored.text())) {
+            throw new IllegalStateException("the backup differs from the cluster at " + image + ": it has " + restored
+                    + ", and the cluster " + actual + ". If it is the backup of this cluster, run pharos doctor,"
+                    + " and start a new backup in another place");
+        }
+    }
+
+    /** Covers keys, values, revisions and versions, and which keys have a lease: a restore changes the IDs. */
+    private static final class KeysHash {
+        private final CRC32C crc = new CRC32C();
+        private long count;
+
+        void add(KeyValue pair) {
+            crc.update(pair.toBuilder()
+                    .setLease(pair.getLease() == 0 ? 0 : 1)
+                    .build()
+                    .toByteArray());
+            count++;
+        }
+
+        String text() {
+            return HexFormat.of().toHexDigits((int) crc.getValue());
+        }
+
+        @Override
+        public String toString() {
+            return count + " keys with the hash " + text();
+        }
+    }
+}

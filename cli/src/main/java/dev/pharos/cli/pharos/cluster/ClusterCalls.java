@@ -1,0 +1,304 @@
+package dev.pharos.cli.pharos.cluster;
+
+import static dev.pharos.client.internal.Futures.getResponse;
+
+import dev.pharos.cli.frame.NewPassword;
+import dev.pharos.client.Client;
+import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.RpcClient;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.rpc.AuthRpc;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthStatusRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthStatusResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserChangePasswordRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import dev.pharos.wire.proto.etcdserverpb.Member;
+import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
+import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
+import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The calls of one command to the members of a {@link ClusterFolder}, as the user root. Not thread-safe. */
+final class ClusterCalls implements AutoCloseable {
+    private static final long POLL_MILLIS = 100;
+
+    private final ClusterFolder folder;
+    private final Duration wait;
+    private final Duration timeout;
+    private final Map<List<String>, Client> clients = new HashMap<>();
+
+    /**
+     * @param wait how long to repeat a call that may succeed later
+     * @param timeout of one attempt
+     */
+    ClusterCalls(ClusterFolder folder, Duration wait, Duration timeout) {
+        this.folder = folder;
+        this.wait = wait;
+        this.timeout = timeout;
+    }
+
+    /** What {@link #await} waits for. */
+    interface Condition {
+        boolean holds() throws IOException, InterruptedException;
+    }
+
+    /** Returns false if the condition still doesn't hold after this time. Nothing reports what is waited for here. */
+    static boolean await(Duration time, Condition condition) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + time.toNanos();
+        while (!condition.holds()) {
+            if (System.nanoTime() - deadline >= 0) {
+                return false;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+        return true;
+    }
+
+    private RpcClient rpc(String endpoint, String user) {
+        return clients.computeIfAbsent(
+                        List.of(endpoint, user),
+                        absent -> ConnectionFlags.of(folder.clientFlags(), Map.of())
+                                .with("endpoints", endpoint)
+                                .with("user", user)
+                                .builder()
+                                .connectTimeout(timeout)
+                                .build())
+                .rpc();
+    }
+
+    private RpcClient rpc(String endpoint) {
+        return rpc(endpoint, folder.clientFlags().getOrDefault("user", ""));
+    }
+
+    /** Returns whether a member answers clients, if only with a refusal. */
+    boolean serves(LocalMember member) throws InterruptedException {
+        try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), member.clientPort())) {
+            // A client that finds no listener would back off, and notice it late.
+            probe.shutdownOutput();
+            getResponse(rpc(member.clientUrl(), "").maintenance().status(StatusRequest.getDefaultInstance(), timeout));
+            return true;
+        } catch (CallFailedException failure) {
+            return failure.is(EtcdError.USER_EMPTY);
+        } catch (IOException notListening) {
+            return false;
+        }
+    }
+
+    /** Asks a member for its status, once. */
+    CompletableFuture<StatusResponse> status(LocalMember member) {
+        return rpc(member.clientUrl()).maintenance().status(StatusRequest.getDefaultInstance(), timeout);
+    }
+
+    /** Returns the members that a member knows of; none if it doesn't answer. */
+    List<Member> knownMembers(String endpoint) throws InterruptedException {
+        try {
+            return getResponse(rpc(endpoint).cluster().list(MemberListRequest.getDefaultInstance(), timeout))
+                    .getMembersList();
+        } catch (CallFailedException silence) {
+            return List.of();
+        }
+    }
+
+    /**
+     * Returns the address of a voter that knows a leader; that of the member {@code avoided} only if there is no other.
+     */
+    String findContact(String avoided) throws IOException, InterruptedException {
+        List<LocalMember> candidates = new ArrayList<>(folder.members());
+        candidates.removeIf(member -> !member.isAwake());
+        candidates.sort(Comparator.comparing(member -> member.name().equals(avoided)));
+        List<String> found = new ArrayList<>();
+        // An election may be under way.
+        boolean isFound = !candidates.isEmpty()
+                && await(timeout, () -> {
+                    for (LocalMember member : candidates) {
+                        if (knowsLeader(member)) {
+                            return found.add(member.clientUrl());
+                        }
+                    }
+                    return false;
+                });
+        if (!isFound) {
+            throw new IllegalStateException("no member that runs knows a leader; see 'pharos cluster status'");
+        }
+        return found.get(0);
+    }
+
+    /** Returns whether a member that runs confirms that it is current. That needs no login, which needs a leader. */
+    boolean hasQuorum() throws IOException, InterruptedException {
+        for (LocalMember member : folder.members()) {
+            if (member.isAwake() && answersLinearizably(member)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean answersLinearizably(LocalMember member) throws InterruptedException {
+        try {
+            getResponse(rpc(member.clientUrl(), "").auth().status(AuthStatusRequest.getDefaultInstance(), timeout));
+            return true;
+        } catch (CallFailedException failure) {
+            return failure.is(EtcdError.USER_EMPTY);
+        }
+    }
+
+    /** Returns the version that a cluster without TLS speaks; nothing while it hasn't decided. */
+    Optional<String> clusterVersion(String contact) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + contact.replace("http://", "") + "/version"))
+                .timeout(timeout)
+                .build();
+        String body = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .build()
+                .send(request, BodyHandlers.ofString())
+                .body();
+        return Optional.of(Pattern.compile("\"etcdcluster\":\"([0-9.]+)\"").matcher(body))
+                .filter(Matcher::find)
+                .map(found -> found.group(1));
+    }
+
+    private boolean knowsLeader(LocalMember member) throws InterruptedException {
+        try {
+            StatusResponse status = getResponse(status(member));
+            return status.getLeader() != 0 && !status.getIsLearner();
+        } catch (CallFailedException failure) {
+            requireLogin(failure);
+            return false;
+        }
+    }
+
+    private void requireLogin(CallFailedException failure) {
+        if (failure.is(EtcdError.AUTH_FAILED)) {
+            throw new IllegalStateException(
+                    "root's password has changed; write it into " + folder.rootPassword(), failure);
+        }
+    }
+
+    /** Returns the members of the cluster, as its leader has confirmed them. */
+    List<Member> members(String contact) throws InterruptedException {
+        MemberListRequest request =
+                MemberListRequest.newBuilder().setLinearizable(true).build();
+        return repeat("list the members", () -> rpc(contact).cluster().list(request, timeout))
+                .orElseThrow()
+                .getMembersList();
+    }
+
+    /** Finds a member by its name or, before its first start, by its peer URL. */
+    static Optional<Member> find(List<Member> members, String name, Optional<LocalMember> local) {
+        return members.stream()
+                .filter(member -> member.getName().equals(name)
+                        || (member.getName().isEmpty()
+                                && local.map(LocalMember::peerUrl)
+                                        .filter(member.getPeerURLsList()::contains)
+                                        .isPresent()))
+                .findFirst();
+    }
+
+    void addLearner(String contact, LocalMember member) throws InterruptedException {
+        MemberAddRequest request = MemberAddRequest.newBuilder()
+                .addPeerURLs(member.peerUrl())
+                .setIsLearner(true)
+                .build();
+        repeat("add " + member.name(), () -> rpc(contact).cluster().add(request, timeout), EtcdError.PEER_URL_EXISTS);
+    }
+
+    void promote(String contact, String name, long id) throws InterruptedException {
+        MemberPromoteRequest request =
+                MemberPromoteRequest.newBuilder().setID(id).build();
+        repeat("promote " + name, () -> rpc(contact).cluster().promote(request, timeout), EtcdError.MEMBER_NOT_LEARNER);
+    }
+
+    void remove(String contact, String name, long id) throws InterruptedException {
+        MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
+        repeat("remove " + name, () -> rpc(contact).cluster().remove(request, timeout), EtcdError.MEMBER_NOT_FOUND);
+    }
+
+    /** Enables authentication unless it is enabled. Can be repeated after an interruption. */
+    void enableAuth(String contact) throws InterruptedException {
+        AuthRpc auth = rpc(contact, "").auth();
+        String what = "enable authentication";
+        if (repeat(what, () -> auth.status(AuthStatusRequest.getDefaultInstance(), timeout), EtcdError.USER_EMPTY)
+                .map(AuthStatusResponse::getEnabled)
+                .orElse(true)) {
+            return;
+        }
+        String password = NewPassword.inFile(folder.rootPassword());
+        AuthUserAddRequest user = AuthUserAddRequest.newBuilder()
+                .setName("root")
+                .setPassword(password)
+                .build();
+        if (repeat(what, () -> auth.addUser(user, timeout), EtcdError.USER_EXISTS)
+                .isEmpty()) {
+            AuthUserChangePasswordRequest change = AuthUserChangePasswordRequest.newBuilder()
+                    .setName("root")
+                    .setPassword(password)
+                    .build();
+            repeat(what, () -> auth.changePassword(change, timeout));
+        }
+        AuthUserGrantRoleRequest grant = AuthUserGrantRoleRequest.newBuilder()
+                .setUser("root")
+                .setRole("root")
+                .build();
+        repeat(what, () -> auth.grantRole(grant, timeout));
+        repeat(what, () -> auth.enable(AuthEnableRequest.getDefaultInstance(), timeout), EtcdError.USER_EMPTY);
+    }
+
+    /**
+     * Repeats a call while it may succeed later. For example, a cluster refuses changes in its first five seconds.
+     *
+     * @param done errors that say that an earlier attempt has succeeded
+     * @return the response; empty after one of those errors
+     */
+    private <A> Optional<A> repeat(String what, Supplier<CompletableFuture<A>> call, EtcdError... done)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + wait.toNanos();
+        while (true) {
+            try {
+                return Optional.of(getResponse(call.get()));
+            } catch (CallFailedException failure) {
+                requireLogin(failure);
+                if (Stream.of(done).anyMatch(failure::is)) {
+                    return Optional.empty();
+                }
+                boolean mayPass = failure.is(EtcdError.LEARNER_NOT_READY)
+                        || failure.is(EtcdError.NOT_LEADER)
+                        || (failure.isTransient() && !failure.is(EtcdError.NOT_ENOUGH_STARTED_MEMBERS));
+                if (!mayPass || System.nanoTime() - deadline >= 0) {
+                    throw new IllegalStateException("cannot " + what + ": " + failure.getMessage(), failure);
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(3 * POLL_MILLIS);
+        }
+    }
+
+    @Override
+    public void close() {
+        clients.values().forEach(Client::close);
+    }
+}

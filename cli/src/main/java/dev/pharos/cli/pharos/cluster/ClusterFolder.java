@@ -1,0 +1,236 @@
+package dev.pharos.cli.pharos.cluster;
+
+import dev.pharos.cli.frame.CommonFlags;
+import dev.pharos.cli.frame.NewPassword;
+import dev.pharos.kvstore.datadir.DurableDirectories;
+import dev.pharos.runtime.process.CertificateAuthority;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.TerminalText;
+import dev.pharos.wire.internal.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The folder of a cluster on this machine: its members, their common flags, and its secrets. Not thread-safe. */
+final class ClusterFolder {
+    static final String HOST = "127.0.0.1";
+
+    private static final String REMOVED = "removed";
+    private static final String SUCCESSOR = ".successor";
+    private static final String MEMBER_NAME = "pharos-member";
+    private static final Duration AUTHORITY_VALIDITY = Duration.ofDays(3650);
+
+    /** The longest that all browsers accept. */
+    private static final Duration MEMBER_VALIDITY = Duration.ofDays(825);
+
+    private final Path root;
+
+    ClusterFolder(Path root) {
+        this.root = root.toAbsolutePath().normalize();
+    }
+
+    Path root() {
+        return root;
+    }
+
+    /** Returns the members, with m2 before m10. */
+    List<LocalMember> members() throws IOException {
+        if (!Files.isDirectory(root)) {
+            return List.of();
+        }
+        List<LocalMember> members = new ArrayList<>();
+        try (Stream<Path> folders = Files.list(root)) {
+            for (Path folder : folders.filter(LocalMember::isIn).toList()) {
+                members.add(LocalMember.read(folder, isSecure()));
+            }
+        }
+        members.sort(
+                Comparator.comparingInt((LocalMember member) -> member.name().length())
+                        .thenComparing(LocalMember::name));
+        return members;
+    }
+
+    Optional<LocalMember> find(String name) throws IOException {
+        return members().stream().filter(member -> member.name().equals(name)).findFirst();
+    }
+
+    LocalMember member(String name) throws IOException {
+        return find(name).orElseThrow(() -> new IllegalStateException("there is no member " + name + " in " + root));
+    }
+
+    /** Returns a member that isn't saved yet. It has the first two ports from this one on that nobody uses. */
+    LocalMember newMember(String name, int firstPort) throws IOException {
+        if (!name.matches("[A-Za-z][A-Za-z0-9._-]{0,62}")
+                || Set.of(REMOVED, "security", "flags", "token", "env", "lock").contains(name)) {
+            throw ExitException.badArguments(ByteText.ofUnicode("'" + name + "' cannot be the name of a member"));
+        }
+        if (Files.exists(root.resolve(name))) {
+            throw new IllegalStateException(root.resolve(name) + " is in the way of a new member; move it away");
+        }
+        Set<Integer> own = new HashSet<>();
+        members().forEach(member -> own.addAll(member.ports()));
+        for (int port = firstPort; port < Math.min(firstPort + 500, 65_535); port += 2) {
+            LocalMember member = new LocalMember(root.resolve(name), isSecure(), port, port + 1);
+            if (member.ports().stream().allMatch(each -> !own.contains(each) && LocalMember.isFree(each))) {
+                return member;
+            }
+        }
+        throw new IllegalStateException("no two ports from " + firstPort + " on are free; choose others with --port");
+    }
+
+    /** Returns the first of m1, m2 and so on that no member has or had. */
+    String unusedName() {
+        int number = 1;
+        while (LocalMember.isIn(root.resolve("m" + number)) || wasRemoved("m" + number)) {
+            number++;
+        }
+        return "m" + number;
+    }
+
+    boolean wasRemoved(String name) {
+        return Files.exists(root.resolve(REMOVED).resolve(name + ".1"));
+    }
+
+    /** Moves the files of a former member away, so that it can't be started again, and returns where they are. */
+    Path putAway(LocalMember member) throws IOException {
+        Path removed = Files.createDirectories(root.resolve(REMOVED));
+        int number = 1;
+        while (Files.exists(removed.resolve(member.name() + "." + number))) {
+            number++;
+        }
+        return Files.move(member.folder(), removed.resolve(member.name() + "." + number));
+    }
+
+    String endpoints() throws IOException {
+        return members().stream().map(LocalMember::clientUrl).collect(Collectors.joining(","));
+    }
+
+    /** Returns the flags that all members get. */
+    List<String> flags() throws IOException {
+        List<String> flags = new ArrayList<>(List.of("--initial-cluster-token", token()));
+        if (isSecure()) {
+            for (String prefix : List.of("--", "--peer-")) {
+                flags.addAll(List.of(
+                        prefix + "cert-file",
+                        secret("member.pem").toString(),
+                        prefix + "key-file",
+                        secret("member.key").toString()));
+            }
+            flags.addAll(List.of("--peer-trusted-ca-file", secret("ca.pem").toString(), "--peer-client-cert-auth"));
+            flags.addAll(List.of("--peer-cert-allowed-cn", MEMBER_NAME));
+        }
+        if (Files.exists(root.resolve("flags"))) {
+            // A user may have edited the file.
+            Stream.of(Files.readString(root.resolve("flags")).split("[\0\r\n]"))
+                    .filter(flag -> !flag.isBlank())
+                    .forEach(flags::add);
+        }
+        return flags;
+    }
+
+    void saveFlags(List<String> flags) throws IOException {
+        Files.write(root.resolve("flags"), flags);
+    }
+
+    private String token() throws IOException {
+        return Files.exists(root.resolve("token"))
+                ? Files.readString(root.resolve("token")).strip()
+                : "pharos-cluster";
+    }
+
+    /** Returns where the members of a cluster are built that is to succeed this one. */
+    Path draft() {
+        return root.resolve(".draft");
+    }
+
+    /** Commits the members of the draft. {@link #completeSuccession} puts them in place. */
+    void commitDraft(String token) throws IOException {
+        DurableFiles.replace(draft().resolve("token"), token + "\n");
+        DurableFiles.rename(draft(), root.resolve(SUCCESSOR));
+    }
+
+    /** Replaces the members by those of a committed draft, if there is one. Returns what there is to say about it. */
+    List<String> completeSuccession() throws IOException {
+        Path successor = root.resolve(SUCCESSOR);
+        List<String> news = new ArrayList<>();
+        for (LocalMember member : new ClusterFolder(successor).members()) {
+            Optional<LocalMember> former = find(member.name());
+            if (former.isPresent() && Files.exists(former.get().data())) {
+                news.add("what " + member.name() + " left is in " + putAway(former.get()));
+            }
+            DurableDirectories.remove(root.resolve(member.name()));
+            DurableFiles.rename(member.folder(), root.resolve(member.name()));
+        }
+        if (Files.exists(successor.resolve("token"))) {
+            DurableFiles.replace(root.resolve("token"), Files.readString(successor.resolve("token")));
+        }
+        DurableDirectories.remove(successor);
+        return news;
+    }
+
+    boolean isSecure() {
+        return Files.isDirectory(root.resolve("security"));
+    }
+
+    private Path secret(String name) {
+        return root.resolve("security").resolve(name);
+    }
+
+    /** Creates a CA, one certificate for all members, and a password. The folder appears only when it is complete. */
+    void createSecrets() throws IOException {
+        Path draft = root.resolve("security.new");
+        CertificateAuthority authority = CertificateAuthority.create("pharos-cluster CA", AUTHORITY_VALIDITY);
+        CertificateAuthority.write(authority.identity(), draft.resolve("ca.pem"), draft.resolve("ca.key"));
+        CertificateAuthority.write(
+                authority.issue(MEMBER_NAME, List.of("localhost", HOST), MEMBER_VALIDITY),
+                draft.resolve("member.pem"),
+                draft.resolve("member.key"));
+        NewPassword.inFile(draft.resolve("root-password"));
+        Files.move(draft, root.resolve("security"));
+    }
+
+    Path rootPassword() {
+        return secret("root-password");
+    }
+
+    /** Returns the flags with which a client works as the user root, without the endpoints. */
+    Map<String, String> clientFlags() {
+        return isSecure()
+                ? Map.of(
+                        "cacert",
+                        secret("ca.pem").toString(),
+                        "user",
+                        "root",
+                        "password-file",
+                        rootPassword().toString())
+                : Map.of();
+    }
+
+    /** The file that sets the variables of clients. A secure cluster has it once authentication is enabled. */
+    Path variables() {
+        return root.resolve("env");
+    }
+
+    void saveVariables() throws IOException {
+        Map<String, String> flags = new TreeMap<>(clientFlags());
+        flags.put("endpoints", endpoints());
+        Files.write(
+                variables(),
+                flags.entrySet().stream()
+                        .map(flag -> "export " + CommonFlags.variable(flag.getKey()) + "="
+                                + TerminalText.shellWord(flag.getValue()))
+                        .toList());
+    }
+}

@@ -1,0 +1,215 @@
+package dev.pharos.cli.pharos.cluster;
+
+import dev.pharos.runtime.process.RawProcessArguments;
+import dev.pharos.runtime.text.ByteText;
+import dev.pharos.wire.internal.DurableFiles;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+
+/**
+ * A member with its folder and its process. The process is known by its id and its start time, so that no other process
+ * gets a signal.
+ *
+ * @param folder has the name of the member
+ */
+record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) {
+    private static final String SETTINGS = "settings";
+    private static final int LOG_TAIL_BYTES = 8192;
+    private static final int LOG_TAIL_LINES = 5;
+
+    // Indexes among the fields of /proc/PID/stat that follow the program's name.
+    private static final int STATE = 0;
+    private static final int THREADS = 17;
+    private static final int START_TIME = 19;
+
+    /**
+     * A process that hasn't ended.
+     *
+     * @param isDying whether its first thread has ended, and the others are about to
+     */
+    record Running(long pid, boolean isFrozen, boolean isDying) {}
+
+    static boolean isIn(Path folder) {
+        return Files.isRegularFile(folder.resolve(SETTINGS));
+    }
+
+    static LocalMember read(Path folder, boolean isSecure) throws IOException {
+        Properties settings = settings(folder);
+        try {
+            return new LocalMember(
+                    folder,
+                    isSecure,
+                    Integer.parseInt(settings.getProperty("client", "")),
+                    Integer.parseInt(settings.getProperty("peer", "")));
+        } catch (NumberFormatException damaged) {
+            throw new IOException(folder.resolve(SETTINGS) + " names no ports", damaged);
+        }
+    }
+
+    private static Properties settings(Path folder) throws IOException {
+        Properties settings = new Properties();
+        settings.load(new StringReader(Files.readString(folder.resolve(SETTINGS))));
+        return settings;
+    }
+
+    /**
+     * Makes this a member of the folder.
+     *
+     * @param state {@code new} or {@code existing}, for its first start
+     * @param cluster the members at that time, as for {@code --initial-cluster}
+     */
+    void save(String state, String cluster) throws IOException {
+        DurableFiles.replace(
+                Files.createDirectories(folder).resolve(SETTINGS),
+                String.join(
+                        "\n", "client=" + clientPort, "peer=" + peerPort, "state=" + state, "cluster=" + cluster, ""));
+    }
+
+    String name() {
+        return folder.getFileName().toString();
+    }
+
+    List<Integer> ports() {
+        return List.of(clientPort, peerPort);
+    }
+
+    String clientUrl() {
+        return url(clientPort);
+    }
+
+    String peerUrl() {
+        return url(peerPort);
+    }
+
+    private String url(int port) {
+        return (isSecure ? "https://" : "http://") + ClusterFolder.HOST + ":" + port;
+    }
+
+    Path data() {
+        return folder.resolve("data");
+    }
+
+    Path log() {
+        return folder.resolve("log");
+    }
+
+    String logTail() throws IOException {
+        try (InputStream in = Files.newInputStream(log())) {
+            in.skipNBytes(Math.max(0, Files.size(log()) - LOG_TAIL_BYTES));
+            List<String> lines = new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
+            return String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size()));
+        }
+    }
+
+    static boolean isFree(int port) {
+        try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return probe.isBound();
+        } catch (IOException taken) {
+            return false;
+        }
+    }
+
+    /**
+     * Starts the process without waiting for it. It continues when this program ends.
+     *
+     * @param environment that of this program, in which the launcher has named itself
+     */
+    void launch(Map<String, String> environment, List<String> flags) throws IOException {
+        for (int port : ports()) {
+            if (!isFree(port)) {
+                throw new IllegalStateException(
+                        "somebody else listens on port " + port + ", which " + name() + " needs");
+            }
+        }
+        Properties settings = settings(folder);
+        List<String> command = new ArrayList<>(
+                List.of("setsid", ByteText.toUnicode(environment.getOrDefault("PHAROS_COMMAND", "pharos"))));
+        command.addAll(List.of("--name", name(), "--data-dir", data().toString()));
+        command.addAll(List.of("--listen-client-urls", clientUrl(), "--advertise-client-urls", clientUrl()));
+        command.addAll(List.of("--listen-peer-urls", peerUrl(), "--initial-advertise-peer-urls", peerUrl()));
+        command.addAll(List.of("--initial-cluster", settings.getProperty("cluster", "")));
+        command.addAll(List.of("--initial-cluster-state", settings.getProperty("state", "")));
+        command.addAll(flags);
+        command.replaceAll(word -> RawProcessArguments.encodeForChild(ByteText.ofUnicode(word)));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+        // Only flags configure these members.
+        builder.environment().keySet().removeIf(name -> name.matches("ETCD_.*|PHAROS_(?!HEAP$|FAILPOINTS$).*"));
+        builder.environment().put("PHAROS_JAVA_OPTS", environment.getOrDefault("PHAROS_MEMBER_JAVA_OPTS", ""));
+        Files.writeString(
+                log(), "---- " + Instant.now() + " start\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        long pid = builder.start().pid();
+        Files.writeString(
+                folder.resolve("pid"),
+                pid + " " + stat(pid).map(fields -> fields[START_TIME]).orElse("0") + "\n");
+    }
+
+    Optional<Running> process() {
+        try {
+            String[] known = Files.readString(folder.resolve("pid")).strip().split(" ", -1);
+            long pid = Long.parseLong(known[0]);
+            return stat(pid)
+                    .filter(fields -> known.length == 2 && fields[START_TIME].equals(known[1]) && !hasEnded(fields))
+                    .map(fields -> new Running(pid, fields[STATE].equals("T"), fields[STATE].equals("Z")));
+        } catch (IOException | NumberFormatException neverStarted) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * The state is that of the first thread. A killed process keeps its sockets and file locks until its last thread
+     * has ended, which can be seconds later.
+     */
+    private static boolean hasEnded(String[] stat) {
+        return stat[STATE].equals("Z") && Integer.parseInt(stat[THREADS]) <= 1;
+    }
+
+    private static Optional<String[]> stat(long pid) {
+        try {
+            String stat = Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);
+            return Optional.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1));
+        } catch (IOException ended) {
+            return Optional.empty();
+        }
+    }
+
+    boolean isRunning() {
+        return process().isPresent();
+    }
+
+    /** Whether the process runs and isn't frozen. */
+    boolean isAwake() {
+        return process().filter(running -> !running.isFrozen()).isPresent();
+    }
+
+    /** Sends a signal, such as {@code TERM}, and returns whether the member runs. */
+    boolean signal(String name) throws IOException, InterruptedException {
+        Optional<Running> running = process();
+        return running.isPresent()
+                && new ProcessBuilder(
+                                        "/bin/sh",
+                                        "-c",
+                                        "kill -s " + name + " " + running.get().pid())
+                                .start()
+                                .waitFor()
+                        == 0;
+    }
+}

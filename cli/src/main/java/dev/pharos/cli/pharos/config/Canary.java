@@ -1,0 +1,272 @@
+package dev.pharos.cli.pharos.config;
+
+import dev.pharos.client.lease.KeepAliveLease;
+import dev.pharos.formats.internal.config.ConfigMarker;
+import dev.pharos.formats.internal.config.ConfigQuestion;
+import dev.pharos.formats.internal.config.ConfigQuestion.Kind;
+import dev.pharos.formats.internal.config.ConfigReport;
+import dev.pharos.formats.internal.config.ConfigState;
+import dev.pharos.runtime.process.ShutdownSignals;
+import dev.pharos.wire.internal.GoDuration;
+import dev.pharos.wire.proto.etcdserverpb.RequestOp;
+import dev.pharos.wire.value.Bytes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Gives a change to a few instances, and judges how they fare. All that it writes has its lease, so they go back when
+ * it is closed, and also if this process dies.
+ */
+final class Canary implements AutoCloseable {
+    private static final Duration TTL = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    /** For an instance with little processor time to answer at all, or to apply a change. */
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    /** After this, a file without volunteers is taken to have no readers. */
+    private static final Duration ROLL_CALL_TIME = ConfigQuestion.VOLUNTEER_TIME.plusSeconds(3);
+
+    /** The change must not go on. */
+    static final class FailedException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        FailedException(String reason) {
+            super(reason);
+        }
+    }
+
+    private final ConfigStore store;
+    private final ShutdownSignals signals;
+    private final Consumer<String> out;
+    private final KeepAliveLease lease;
+    private final String token = ConfigMarker.newToken();
+
+    /** The names of the canaries by APPLICATION/ID, and the IDs of those that read each file. */
+    private final Map<String, String> chosen = new TreeMap<>();
+
+    private final Map<String, Set<String>> readers = new TreeMap<>();
+
+    Canary(ConfigStore store, ShutdownSignals signals, Consumer<String> out) {
+        this.store = store;
+        this.signals = signals;
+        this.out = out;
+        this.lease = store.cluster
+                .client()
+                .leases()
+                .withTimeout(store.cluster.timeout())
+                .keepAlive(TTL);
+    }
+
+    /**
+     * Returns if the change has done no harm for the whole time.
+     *
+     * @param count how many instances are to try each changed file
+     */
+    void run(List<String> changed, Map<String, Bytes> target, int count, Duration time)
+            throws InterruptedException, FailedException {
+        choose(changed, count);
+        store.run(ConfigState.inBatches(changed.stream()
+                .map(file -> ConfigState.put(
+                        new ConfigMarker(file, ConfigMarker.Kind.NEXT, token).key(),
+                        ConfigMarker.encodeNext(Optional.ofNullable(target.get(file))),
+                        lease.id()))
+                .toList()));
+        if (chosen.size() < count) {
+            out.accept("Only " + chosen.size() + " healthy instances have answered, so all of those try it.");
+        }
+        out.accept("Trying it for " + GoDuration.format(time) + " on " + String.join(", ", chosen.values()) + ".");
+        askCanaries(Kind.TRY, token);
+        try {
+            awaitAll("hasn't applied it", report -> report.state().trial().equals(token));
+            reportsOfCanaries().values().stream()
+                    .map(ConfigReport::remark)
+                    .filter(text -> !text.isEmpty())
+                    .distinct()
+                    .forEach(text -> out.accept("Not all of it is tried: " + text + "."));
+            for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() - end < 0; pause()) {
+                requireAlive(judge());
+            }
+            // A process that hangs keeps its report for a while.
+            String confirmation = ConfigMarker.newToken();
+            askCanaries(Kind.REPORT, confirmation);
+            awaitAll(
+                    "doesn't answer any more",
+                    report -> report.state().trial().equals(token) && answers(report, confirmation));
+        } catch (FailedException failure) {
+            takeBack();
+            throw failure;
+        }
+    }
+
+    private void choose(List<String> changed, int count) throws InterruptedException, FailedException {
+        // A token for each file, so that only its readers can volunteer for it.
+        List<ConfigMarker> open = new ArrayList<>();
+        changed.forEach(file -> open.add(new ConfigMarker(file, ConfigMarker.Kind.ASK, ConfigMarker.newToken())));
+        store.run(ConfigState.inBatches(open.stream()
+                .map(call -> ask(call, new ConfigQuestion(Kind.VOLUNTEER, List.of())))
+                .toList()));
+        long start = System.nanoTime();
+        while (!open.isEmpty()
+                && System.nanoTime() - start < (chosen.isEmpty() ? PATIENCE : ROLL_CALL_TIME).toNanos()) {
+            pause();
+            SortedMap<String, ConfigReport> reports = store.reports(store.folder.reports());
+            List<ConfigMarker> done =
+                    open.stream().filter(call -> enlist(call, reports, count)).toList();
+            withdraw(done);
+            open.removeAll(done);
+        }
+        withdraw(open);
+        if (chosen.isEmpty()) {
+            throw new FailedException(
+                    "no healthy instance that reads these files has answered. An instance needs the grant"
+                            + " readwrite on " + store.folder.reports("APPLICATION")
+                            + "; without instances, leave out --canary");
+        }
+        List<String> untried =
+                changed.stream().filter(file -> !readers.containsKey(file)).toList();
+        if (!untried.isEmpty()) {
+            out.accept(
+                    "No healthy instance has answered for " + String.join(", ", untried) + ", so that is not tried.");
+        }
+    }
+
+    /** Takes volunteers for a file, first those that are canaries anyway. Returns whether there are enough. */
+    private boolean enlist(ConfigMarker question, Map<String, ConfigReport> reports, int count) {
+        reports.entrySet().stream()
+                .filter(each -> each.getValue().answers(question)
+                        && each.getValue().illness().isEmpty()
+                        && each.getValue().state().trial().isEmpty())
+                .sorted(Comparator.comparing(each -> !chosen.containsKey(each.getKey())))
+                .forEach(each -> {
+                    Set<String> ids = readers.computeIfAbsent(question.file(), file -> new TreeSet<>());
+                    int slash = each.getKey().lastIndexOf('/');
+                    if (ids.size() < count && ids.add(each.getKey().substring(slash + 1))) {
+                        chosen.put(
+                                each.getKey(),
+                                each.getKey().substring(0, slash + 1)
+                                        + each.getValue().instance());
+                    }
+                });
+        return readers.getOrDefault(question.file(), Set.of()).size() >= count;
+    }
+
+    private RequestOp ask(ConfigMarker marker, ConfigQuestion question) {
+        return ConfigState.put(marker.key(), question.encode(), lease.id());
+    }
+
+    private void askCanaries(Kind kind, String call) throws InterruptedException {
+        store.run(ConfigState.inBatches(readers.entrySet().stream()
+                .map(file -> ask(
+                        new ConfigMarker(file.getKey(), ConfigMarker.Kind.ASK, call),
+                        new ConfigQuestion(kind, List.copyOf(file.getValue()))))
+                .toList()));
+    }
+
+    private void withdraw(List<ConfigMarker> questions) throws InterruptedException {
+        store.run(ConfigState.inBatches(questions.stream()
+                .map(marker -> ConfigState.write(marker.key(), Optional.empty()))
+                .toList()));
+    }
+
+    private static boolean answers(ConfigReport report, String call) {
+        return report.questions().stream().anyMatch(key -> key.endsWith(call));
+    }
+
+    private Map<String, ConfigReport> reportsOfCanaries() {
+        Map<String, ConfigReport> reports = new HashMap<>();
+        chosen.keySet().forEach(id -> store.report(id).ifPresent(report -> reports.put(id, report)));
+        return reports;
+    }
+
+    private Map<String, ConfigReport> judge() throws FailedException {
+        Map<String, ConfigReport> reports = reportsOfCanaries();
+        for (Map.Entry<String, ConfigReport> each : reports.entrySet()) {
+            ConfigReport report = each.getValue();
+            if (report.state().trial().equals(token)
+                    && !report.state().refusal().isEmpty()) {
+                throw new FailedException(chosen.get(each.getKey()) + " has refused it: "
+                        + report.state().refusal());
+            }
+            if (!report.illness().isEmpty()) {
+                throw new FailedException(chosen.get(each.getKey()) + " has become unhealthy: " + report.illness());
+            }
+        }
+        return reports;
+    }
+
+    private void requireAlive(Map<String, ConfigReport> reports) throws FailedException {
+        Optional<String> missing =
+                lagging(reports, report -> report.state().trial().equals(token));
+        if (missing.isPresent()) {
+            throw new FailedException(missing.get() + " has stopped, or has lost its connection");
+        }
+    }
+
+    private Optional<String> lagging(Map<String, ConfigReport> reports, Predicate<ConfigReport> condition) {
+        return chosen.keySet().stream()
+                .filter(id -> !reports.containsKey(id) || !condition.test(reports.get(id)))
+                .findFirst()
+                .map(chosen::get);
+    }
+
+    private void awaitAll(String complaint, Predicate<ConfigReport> condition)
+            throws InterruptedException, FailedException {
+        for (long end = System.nanoTime() + PATIENCE.toNanos(); ; pause()) {
+            Optional<String> late = lagging(judge(), condition);
+            if (late.isEmpty()) {
+                return;
+            }
+            if (System.nanoTime() - end > 0) {
+                throw new FailedException(late.get() + " " + complaint);
+            }
+        }
+    }
+
+    /** Ends the trial, and says whether that has cured the canaries. */
+    private void takeBack() throws InterruptedException {
+        withdraw(readers.keySet().stream()
+                .map(file -> new ConfigMarker(file, ConfigMarker.Kind.ASK, token))
+                .toList());
+        String call = ConfigMarker.newToken();
+        askCanaries(Kind.REPORT, call);
+        Predicate<ConfigReport> isBack = report -> answers(report, call)
+                && report.state().trial().isEmpty()
+                && report.illness().isEmpty();
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        Optional<String> late = lagging(reportsOfCanaries(), isBack);
+        while (late.isPresent() && System.nanoTime() - end < 0) {
+            // Also after a signal.
+            Thread.sleep(POLL_INTERVAL.toMillis());
+            late = lagging(reportsOfCanaries(), isBack);
+        }
+        out.accept(
+                late.map(name -> "Took it back, but " + name + " has not confirmed that it is healthy; look after it.")
+                        .orElse("Took it back; the canaries have their former configuration, and are healthy."));
+    }
+
+    private void pause() throws InterruptedException, FailedException {
+        if (signals.await(POLL_INTERVAL)) {
+            throw new FailedException("the command was interrupted");
+        }
+        if (lease.lost().isDone()) {
+            throw new FailedException("the command has lost its connection to the cluster for too long");
+        }
+    }
+
+    @Override
+    public void close() {
+        lease.close();
+    }
+}

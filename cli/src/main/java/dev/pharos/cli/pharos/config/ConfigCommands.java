@@ -1,0 +1,441 @@
+package dev.pharos.cli.pharos.config;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import dev.pharos.cli.frame.Command;
+import dev.pharos.cli.frame.CommandSyntax;
+import dev.pharos.cli.frame.CommonFlags;
+import dev.pharos.cli.frame.Confirmation;
+import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.services.ServicesContext;
+import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.ConfigFormat;
+import dev.pharos.formats.internal.config.ConfigMarker;
+import dev.pharos.formats.internal.config.ConfigState;
+import dev.pharos.formats.internal.config.ConfigVersion;
+import dev.pharos.formats.internal.config.InvalidConfigException;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.process.RawProcessArguments;
+import dev.pharos.runtime.text.AlignedColumns;
+import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.FileErrorText;
+import dev.pharos.runtime.text.TerminalText;
+import dev.pharos.wire.value.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The commands of {@code pharos config}. */
+public final class ConfigCommands {
+    public static final String SUMMARY = """
+            Publishes shared configuration as versions, shows who runs which, and takes changes back.
+            The file orders.yml of a directory is the key config/orders.yml. See docs/use/configuration.md.""";
+
+    /** The flags of all commands. */
+    public static final List<Flag> FLAGS = Stream.concat(
+                    Stream.of(Flag.string("folder", ConfigFolder.DEFAULT.prefix(), "key prefix of the configuration")),
+                    ServicesContext.CONNECTION_FLAGS.stream())
+            .toList();
+
+    private static final Flag ALL =
+            Flag.bool("all", "take all files and keys, not only those in YAML, JSON and properties");
+    private static final Flag NO_DELETE = Flag.bool("no-delete", "keep the cluster's files that the directory lacks");
+    private static final List<Flag> PUBLISHING = List.of(
+            Flag.string("message", "", "why the change is made").withShorthand('m'),
+            Flag.string("author", "", "who makes it; by default the user of the cluster, or of this machine"),
+            Flag.integer(
+                    "canary",
+                    "0",
+                    "first give each changed file to this many instances, and go on only if they stay healthy"),
+            Flag.duration("canary-time", "30s", "for how long they must stay healthy"),
+            Confirmation.DRY_RUN,
+            Confirmation.YES);
+
+    private static final CommandSyntax PUSH = new CommandSyntax(
+            "push",
+            "DIR|FILE",
+            """
+            Checks files, shows the difference, asks, and publishes them as one version
+            It takes the files in YAML, JSON and properties, and deletes those that DIR lacks. Single keys such as
+            config/orders/shipping/days stay. A pipeline runs it with --check for each proposal, and with --yes after
+            the merge.""",
+            publishing(
+                    ALL,
+                    NO_DELETE,
+                    Flag.bool("check", "only check the files, and show the difference if endpoints are set")));
+
+    private static final CommandSyntax PULL = new CommandSyntax(
+            "pull",
+            "DIR [VERSION]",
+            "Writes the files into a directory; it asks before it overwrites one",
+            ALL,
+            Confirmation.YES);
+
+    private static final CommandSyntax DIFF = new CommandSyntax(
+            "diff",
+            "DIR | VERSION [VERSION]",
+            """
+            Shows what a push of DIR would change, or what has changed since a version, or between two
+            Write ./7 for a directory whose name is a number.""",
+            ALL,
+            NO_DELETE,
+            Flag.bool("exit-code", "exit with 1 if there is a difference"));
+
+    private static final CommandSyntax HISTORY = new CommandSyntax("history", "[NAME]", """
+            Lists the last 50 versions, or those that changed files whose names begin with NAME
+            They are kept apart from compaction.""");
+
+    private static final CommandSyntax ROLLBACK = new CommandSyntax(
+            "rollback",
+            "[VERSION]",
+            """
+            Reverts one version; it shows the difference, and asks
+            Only the files that VERSION changed get their previous content. Without VERSION, it reverts the newest
+            change, which must be a push.""",
+            publishing(
+                    Flag.string("application", "", "only change the files and keys of this application"),
+                    Flag.string("to", "", "go back to this version, and so revert all later ones")));
+
+    private static final CommandSyntax STATUS = new CommandSyntax(
+            "status",
+            "APPLICATION",
+            """
+            Asks the instances which version they run, and which change they have refused and why
+            A name that several applications read, such as "application", asks all of them. The exit status is 1 if
+            an instance has refused a change or does not answer.""",
+            Flag.duration("wait", "2s", "how long to wait for answers; five times as long for registered instances"));
+
+    private static final int SHOWN_KEYS = 3;
+
+    private interface Action {
+        void run(ConfigCommands config, List<String> arguments) throws IOException, InterruptedException;
+    }
+
+    private final RunningCommand command;
+    private final ServicesContext cluster;
+    private final ConfigStore store;
+
+    private ConfigCommands(RunningCommand command, ServicesContext cluster) {
+        this.command = command;
+        this.cluster = cluster;
+        this.store = new ConfigStore(
+                cluster,
+                new ConfigFolder(ServicesContext.optionalString(command, "folder")
+                        .orElseThrow(() -> ExitException.badArguments("--folder must not be empty"))));
+    }
+
+    public static List<Command> all() {
+        return List.of(
+                command(PUSH, 1, 1, ConfigCommands::push),
+                command(PULL, 1, 2, ConfigCommands::pull),
+                command(DIFF, 1, 2, ConfigCommands::diff),
+                command(HISTORY, 0, 1, ConfigCommands::history),
+                command(ROLLBACK, 0, 1, ConfigCommands::rollback),
+                command(
+                        STATUS,
+                        1,
+                        1,
+                        (config, names) -> new StatusInquiry(config.store, config.command).run(names.get(0))));
+    }
+
+    private static Flag[] publishing(Flag... more) {
+        return Stream.concat(PUBLISHING.stream(), Stream.of(more)).toArray(Flag[]::new);
+    }
+
+    private static Command command(CommandSyntax syntax, int min, int max, Action action) {
+        return Command.of(syntax, command -> {
+            List<String> arguments = ServicesContext.positional(command, min, max);
+            try (ServicesContext cluster = ServicesContext.connect(command)) {
+                action.run(new ConfigCommands(command, cluster), arguments);
+            } catch (IOException failure) {
+                throw ExitException.error(FileErrorText.of(failure));
+            }
+        });
+    }
+
+    private LocalFiles directory() {
+        return new LocalFiles(
+                RawProcessArguments.path(command.positional().get(0)),
+                store.folder,
+                command.arguments().isTrue(ALL.name()));
+    }
+
+    private void push(List<String> arguments) throws IOException, InterruptedException {
+        LocalFiles directory = directory();
+        SortedMap<String, Bytes> local = directory.read();
+        if (local.isEmpty()) {
+            throw new IllegalStateException(arguments.get(0) + " has no files that end in "
+                    + String.join(", ", ConfigFormat.extensions().toList()) + "; --all takes others, too");
+        }
+        check(local);
+        boolean isCheck = command.arguments().isTrue("check");
+        if (isCheck) {
+            say("All " + local.size() + " files are valid.");
+            if (!command.arguments().isSet("endpoints")
+                    && !command.processContext().environment().containsKey("ETCDCTL_ENDPOINTS")) {
+                cluster.print(() -> "To see the difference to a cluster, name it with --endpoints.\n", JsonObject::new);
+                return;
+            }
+        }
+        ConfigState state = store.read();
+        publish(state, afterPush(state, directory, local), message().orElse(""), isCheck);
+    }
+
+    private void check(Map<String, Bytes> files) {
+        List<String> problems = new ArrayList<>();
+        files.forEach((key, content) -> {
+            try {
+                ConfigFormat.check(key, content);
+            } catch (InvalidConfigException invalid) {
+                problems.add("  "
+                        + TerminalText.line(String.valueOf(invalid.getMessage())
+                                .substring(store.folder.prefix().length())));
+            }
+        });
+        if (!problems.isEmpty()) {
+            throw new IllegalStateException(
+                    "nothing was published; correct these files:\n" + String.join("\n", problems));
+        }
+    }
+
+    private SortedMap<String, Bytes> afterPush(ConfigState state, LocalFiles directory, Map<String, Bytes> local) {
+        SortedMap<String, Bytes> target = new TreeMap<>(state.files());
+        if (Files.isDirectory(directory.directory()) && !command.arguments().isTrue(NO_DELETE.name())) {
+            target.keySet().removeIf(directory::covers);
+        }
+        target.putAll(local);
+        List<String> singles = target.keySet().stream()
+                .filter(key -> !directory.covers(key)
+                        && key.indexOf('/', store.folder.prefix().length()) > 0)
+                .toList();
+        if (!singles.isEmpty()) {
+            say("These single keys stay, and override the files: " + abbreviate(singles) + ".");
+        }
+        return target;
+    }
+
+    private void rollback(List<String> arguments) throws InterruptedException {
+        if (command.arguments().isSet("to") && !arguments.isEmpty()) {
+            throw ExitException.badArguments("give either the version to revert, or --to");
+        }
+        ConfigState state = store.read();
+        Rollback rollback = new Rollback(
+                store,
+                state,
+                Optional.of(ByteText.toUnicode(command.arguments().string("application")))
+                        .filter(name -> command.arguments().isSet("application")));
+        SortedMap<String, Bytes> target;
+        String subject;
+        if (command.arguments().isSet("to")) {
+            long version = number(command.arguments().string("to"));
+            target = rollback.to(version);
+            subject = " to version " + version;
+        } else {
+            long version = arguments.isEmpty() ? rollback.newestPush() : number(arguments.get(0));
+            target = rollback.without(version);
+            subject = " version " + version;
+        }
+        if (target.equals(state.files())) {
+            cluster.print(() -> "The files already have that content. Nothing was published.\n", JsonObject::new);
+            return;
+        }
+        publish(
+                state,
+                target,
+                ConfigVersion.Origin.ROLLBACK
+                        + subject
+                        + message().map(text -> ": " + text).orElse(""),
+                false);
+    }
+
+    private Optional<String> message() {
+        return ServicesContext.optionalString(command, "message");
+    }
+
+    private static long number(String text) {
+        if (!text.matches("\\d{1,18}")) {
+            throw ExitException.badArguments("a version is a number from pharos config history, not " + text);
+        }
+        return Long.parseLong(text);
+    }
+
+    private void publish(ConfigState state, SortedMap<String, Bytes> target, String message, boolean isCheck)
+            throws InterruptedException {
+        long canaries = command.arguments().integer("canary");
+        if (canaries < (command.arguments().isSet("canary") ? 1 : 0) || canaries > 1000) {
+            throw ExitException.badArguments("--canary must be from 1 to 1000");
+        }
+        ConfigDiff diff = new ConfigDiff(state.files(), target);
+        JsonObject json = diff.toJson();
+        if (!CommonFlags.isJsonOutput(command.arguments())
+                || !command.arguments().isTrue(Confirmation.YES.name())) {
+            say(diff.text().stripTrailing());
+        }
+        boolean isDry = isCheck || command.arguments().isTrue(Confirmation.DRY_RUN.name());
+        if (!isDry) {
+            store.run(state.completion());
+        }
+        if (isDry || (diff.keys().isEmpty() && state.unrecorded().isEmpty())) {
+            cluster.print(() -> "Nothing was published.\n", () -> json);
+            return;
+        }
+        Confirmation.require(command, diff.keys().isEmpty() ? "Keep the present files as a version?" : "Publish this?");
+
+        long version = canaries == 0 || diff.keys().isEmpty()
+                ? store.publish(state.files(), target, origin(message))
+                : publishInSteps(diff, target, (int) canaries, message);
+        json.addProperty("version", version);
+        cluster.print(
+                () -> "Published version " + version + ". To see it arrive: pharos config status APPLICATION\n",
+                () -> json);
+    }
+
+    private long publishInSteps(ConfigDiff diff, SortedMap<String, Bytes> target, int count, String message)
+            throws InterruptedException {
+        try (Canary canary = new Canary(store, command.signals(), line -> say(TerminalText.line(line)))) {
+            canary.run(diff.keys(), target, count, command.arguments().duration("canary-time"));
+            return store.publish(diff.before(), target, origin(message));
+        } catch (Canary.FailedException failure) {
+            throw new IllegalStateException(
+                    "nothing was published, because " + TerminalText.line(String.valueOf(failure.getMessage())),
+                    failure);
+        }
+    }
+
+    private ConfigVersion.Origin origin(String message) {
+        String author = ServicesContext.optionalString(command, "author")
+                .or(() -> ServicesContext.optionalString(command, "user")
+                        .or(() -> Optional.ofNullable(
+                                        command.processContext().environment().get("ETCDCTL_USER"))
+                                .map(ByteText::toUnicode))
+                        .map(login -> login.split(":", 2)[0]))
+                .orElse(System.getProperty("user.name"));
+        return new ConfigVersion.Origin(
+                author, message, Instant.now().truncatedTo(ChronoUnit.SECONDS), ConfigMarker.newToken());
+    }
+
+    /** Prints a line for people, beside the JSON for programs. */
+    private void say(String text) {
+        (CommonFlags.isJsonOutput(command.arguments()) ? command.err() : command.out())
+                .print(ByteText.ofUnicode(text + "\n"))
+                .flush();
+    }
+
+    private void pull(List<String> arguments) throws IOException {
+        LocalFiles directory = directory();
+        ConfigState state = store.read();
+        SortedMap<String, Bytes> all =
+                arguments.size() > 1 ? store.filesOf(state, number(arguments.get(1))) : state.files();
+        SortedMap<String, Bytes> files = new TreeMap<>(all);
+        files.keySet().removeIf(key -> !directory.covers(key));
+        Files.createDirectories(directory.directory());
+        SortedMap<String, Bytes> local = directory.read();
+        List<String> overwritten = ConfigVersion.differences(local, files).stream()
+                .filter(key -> local.containsKey(key) && files.containsKey(key))
+                .toList();
+        if (!overwritten.isEmpty()) {
+            Confirmation.require(
+                    command, ByteText.ofUnicode("Overwrite the local changes of " + abbreviate(overwritten) + "?"));
+        }
+        for (Map.Entry<String, Bytes> file : files.entrySet()) {
+            if (!Objects.equals(file.getValue(), local.get(file.getKey()))) {
+                directory.write(file.getKey(), file.getValue());
+            }
+        }
+        List<String> leftOut = ConfigVersion.differences(all, files);
+        if (!leftOut.isEmpty()) {
+            say("Left out " + abbreviate(leftOut)
+                    + (directory.isAll() ? ", which can't be files." : "; --all takes single keys, too."));
+        }
+        local.keySet().removeAll(files.keySet());
+        if (!local.isEmpty()) {
+            say("Only the directory has " + abbreviate(List.copyOf(local.keySet())) + ".");
+        }
+        JsonObject json = new JsonObject();
+        json.addProperty("files", files.size());
+        cluster.print(() -> "Pulled " + files.size() + " files into " + arguments.get(0) + ".\n", () -> json);
+    }
+
+    private String abbreviate(List<String> keys) {
+        return TerminalText.line(String.join(
+                        ", ",
+                        keys.stream()
+                                .limit(SHOWN_KEYS)
+                                .map(key -> key.replaceFirst(Pattern.quote(store.folder.prefix()), ""))
+                                .toList()))
+                + (keys.size() > SHOWN_KEYS ? " and " + (keys.size() - SHOWN_KEYS) + " more" : "");
+    }
+
+    private void diff(List<String> arguments) throws IOException {
+        ConfigState state = store.read();
+        ConfigDiff diff = arguments.size() == 1 && !arguments.get(0).matches("\\d+")
+                ? new ConfigDiff(
+                        state.files(), afterPush(state, directory(), directory().read()))
+                : new ConfigDiff(
+                        store.filesOf(state, number(arguments.get(0))),
+                        arguments.size() == 1 ? state.files() : store.filesOf(state, number(arguments.get(1))));
+        cluster.print(diff::text, diff::toJson);
+        if (command.arguments().isTrue("exit-code") && !diff.keys().isEmpty()) {
+            throw ExitException.silent(1);
+        }
+    }
+
+    private void history(List<String> arguments) {
+        String prefix = store.folder.prefix() + String.join("", arguments);
+        ConfigState state = store.read();
+        AlignedColumns table = AlignedColumns.withHead("VERSION", "TIME", "AUTHOR", "FILES", "MESSAGE");
+        List<String> direct = state.unrecorded().stream()
+                .filter(key -> key.startsWith(prefix))
+                .toList();
+        if (!direct.isEmpty()) {
+            table.row("-", "", "", abbreviate(direct), "Written directly; the next version records it");
+        }
+        JsonArray rows = new JsonArray();
+        for (ConfigVersion version : state.versions().descendingMap().values()) {
+            List<String> keys = state.changesOf(version).stream()
+                    .filter(key -> key.startsWith(prefix))
+                    .toList();
+            if (arguments.isEmpty() || !keys.isEmpty()) {
+                ConfigVersion.Origin origin = version.origin();
+                table.row(
+                        Long.toString(version.number()),
+                        origin.time().toString(),
+                        origin.author(),
+                        abbreviate(keys),
+                        origin.message().lines().findFirst().orElse(""));
+                JsonObject row = new JsonObject();
+                row.addProperty("version", version.number());
+                row.addProperty("time", origin.time().toString());
+                row.addProperty("author", origin.author());
+                row.addProperty("message", origin.message());
+                row.add("keys", array(keys));
+                rows.add(row);
+            }
+        }
+        JsonObject json = new JsonObject();
+        json.add("versions", rows);
+        json.add("writtenDirectly", array(direct));
+        cluster.print(
+                () -> rows.isEmpty() && direct.isEmpty()
+                        ? "There are no versions of " + prefix + "; publish one with: pharos config push DIR\n"
+                        : table.toString(),
+                () -> json);
+    }
+
+    private static JsonArray array(List<String> keys) {
+        JsonArray array = new JsonArray();
+        keys.forEach(array::add);
+        return array;
+    }
+}

@@ -1,0 +1,152 @@
+package dev.pharos.cli.pharos.operate;
+
+import dev.pharos.cli.pharos.operate.Diagnosis.Remedy;
+import dev.pharos.kvstore.alarm.Alarm;
+import dev.pharos.kvstore.apply.AppliedStateReader;
+import dev.pharos.kvstore.backend.Backend;
+import dev.pharos.kvstore.backend.BackendException;
+import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.datadir.DataDirContent;
+import dev.pharos.raft.storage.LogContent;
+import dev.pharos.raft.storage.disk.DiskLock;
+import dev.pharos.raft.storage.disk.FileSystemDisk;
+import dev.pharos.raft.storage.disk.StorageException;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.ProgressLine;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Checks the files of a stopped member: all checksums, and whether its log and its store fit. It only reads. */
+record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
+
+    private static final Remedy REPLACE = new Remedy(
+            "Keep a copy of the directory. If other members run, see “Replace a dead member” in"
+                    + " docs/operate/operations.md; only if there is none, see recovery.md there. To find out:",
+            "etcdctl member list -w table");
+
+    void run(ProgressLine progress) {
+        Path member = dir.root().resolve("member");
+        if (!Files.isDirectory(member) || !Files.isReadable(member)) {
+            throw ExitException.badArguments(
+                    ByteText.ofUnicode(dir.root() + " has no directory \"member\" that this user can read;"
+                            + " give the --data-dir of a member, as the user that runs it"));
+        }
+        Backend.loadNativeLibrary();
+        DiskLock lock = dir.hasMember() ? lock(member) : () -> {};
+        try {
+            checkDirectory(member);
+            checkContent(progress);
+        } catch (StorageException | BackendException damage) {
+            diagnosis.add(
+                    "data-damaged",
+                    true,
+                    "The member can't trust its files",
+                    String.valueOf(damage.getMessage()),
+                    REPLACE);
+        } catch (IOException | UncheckedIOException unreadable) {
+            throw new IllegalStateException("can't read " + dir.root() + ": " + unreadable, unreadable);
+        } finally {
+            lock.close();
+        }
+    }
+
+    private static DiskLock lock(Path member) {
+        try {
+            return FileSystemDisk.at(member).lock();
+        } catch (StorageException locked) {
+            throw new IllegalStateException(
+                    locked.getMessage() + "; to check a member that runs, use pharos doctor --endpoints URL", locked);
+        }
+    }
+
+    private void checkContent(ProgressLine progress) {
+        DataDirContent content = dir.inspect();
+        if (content instanceof DataDirContent.Broken broken && broken.reason().contains("--wal-dir")) {
+            diagnosis.add(
+                    "log-missing",
+                    true,
+                    "The log wasn't found",
+                    broken.reason(),
+                    new Remedy(
+                            "Give the same --wal-dir as the member has. Only if its log is lost: " + REPLACE.step(),
+                            REPLACE.command()));
+        } else if (content instanceof DataDirContent.Broken broken) {
+            diagnosis.add("data-damaged", true, "The member can't start", broken.reason(), REPLACE);
+        } else if (content instanceof DataDirContent.OfEtcd) {
+            diagnosis.skipped.add("the data: it is etcd's, and a member takes it over when it starts");
+        } else if (content instanceof DataDirContent.Ours) {
+            progress.show("reading the log");
+            LogContent log = dir.readLog();
+            diagnosis.checked.add("the log");
+            progress.show("reading the store");
+            Backend.readVerified(dir.store(), rows -> {
+                checkStore(new AppliedStateReader(rows), log);
+                return true;
+            });
+        } else {
+            diagnosis.skipped.add("the data: the directory is empty, or has a backup that no member has started on");
+        }
+    }
+
+    private void checkStore(AppliedStateReader store, LogContent log) {
+        long applied = store.applied().applied().index();
+        diagnosis.checked.add("the store");
+        if (applied > log.last().index()
+                || (applied < log.snapshot().at().index()
+                        && !dir.hasReceivedSnapshot(log.snapshot().at().index()))) {
+            diagnosis.add(
+                    "data-damaged",
+                    true,
+                    "The store and the log don't fit together",
+                    "the store is at entry " + applied + ", and the log goes from "
+                            + log.snapshot().at().index() + " to " + log.last().index()
+                            + "; one of them may come from an older copy",
+                    REPLACE);
+        }
+        for (Alarm alarm : store.alarms()) {
+            boolean isFull = alarm.kind() == Alarm.Kind.NOSPACE;
+            diagnosis.add(
+                    isFull ? "alarm-nospace" : "alarm-corrupt",
+                    true,
+                    "The cluster had the alarm " + alarm.kind() + " when this store was last written",
+                    "member " + Long.toHexString(alarm.member()) + (isFull ? " was full" : " had other data"),
+                    new Remedy("Start the member, and check the cluster:", "pharos doctor"));
+        }
+    }
+
+    private void checkDirectory(Path member) throws IOException {
+        File disk = dir.fullestDisk();
+        long free = disk.getUsableSpace();
+        if (DataDir.isNearlyFull(free, disk.getTotalSpace())) {
+            diagnosis.add(
+                    "disk-nearly-full",
+                    DataDir.isCriticallyFull(free, disk.getTotalSpace()),
+                    "The disk has only " + ByteSizes.format(free) + " left",
+                    "",
+                    new Remedy("Free some space. A member stops when its disk is full.", "df -h " + disk));
+        }
+        String permissions = PosixFilePermissions.toString(Files.getPosixFilePermissions(member));
+        if (!permissions.endsWith("------")) {
+            diagnosis.add(
+                    "data-readable",
+                    false,
+                    "Other users of this machine may enter " + member,
+                    "its permissions are " + permissions,
+                    new Remedy("It has all keys, and the hashes of passwords.", "chmod 700 " + member));
+        }
+        try (Stream<Path> files = Files.walk(member)) {
+            diagnosis.files.put(
+                    "files.txt",
+                    files.sorted()
+                            .map(file -> file.toFile().length() + " " + member.relativize(file) + "\n")
+                            .collect(Collectors.joining()));
+        }
+    }
+}

@@ -1,0 +1,258 @@
+package dev.pharos.cli.pharos.operate;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonObject;
+import dev.pharos.cli.frame.Command;
+import dev.pharos.cli.frame.CommandSyntax;
+import dev.pharos.cli.frame.ErrorHint;
+import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.operate.Diagnosis.Problem;
+import dev.pharos.cli.pharos.operate.Diagnosis.Remedy;
+import dev.pharos.cli.pharos.services.ServicesContext;
+import dev.pharos.client.TlsOptions;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.Endpoint;
+import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.runtime.process.BuildInfo;
+import dev.pharos.runtime.process.ExitCode;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.text.ProgressLine;
+import dev.pharos.wire.error.EtcdError;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.channels.Channels;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import javax.net.ssl.HttpsURLConnection;
+
+/** {@code pharos doctor}: what is wrong with a cluster, an agent or a data directory. */
+public final class DoctorCommand implements Command {
+    /** Each try waits for a second on the member. */
+    private static final int MAX_COMPARISON_TRIES = 180;
+
+    private static final int PROBE_MILLIS = 2000;
+    private static final Remedy START_OTHERS = new Remedy(
+            "A member serves clients only when more than half of the members run and reach each other. Start the"
+                    + " others. If they are lost permanently, see “Lost quorum” in docs/operate/recovery.md.",
+            "systemctl start pharos   # on each machine whose member is down; or: pharos cluster start");
+
+    private static final Gson JSON =
+            new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+
+    private final Diagnosis diagnosis = new Diagnosis();
+
+    @Override
+    public CommandSyntax syntax() {
+        return new CommandSyntax(
+                "",
+                "[BUNDLE]",
+                """
+                Checks a cluster, an agent, or the data directory of a stopped member
+                It prints each problem with its evidence and the next step, and exits with 1 if there is one.
+                It changes nothing. Without --agent and --data-dir, it checks the cluster of --endpoints.""",
+                Flag.bool("quick", "don't compare the members' data, for which each one reads its whole store"),
+                Flag.string("agent", "", "the --http-addr of an agent, such as " + AgentCheck.DEFAULT_ADDRESS),
+                Flag.string("data-dir", "", "the data directory of a stopped member"),
+                Flag.string("wal-dir", "", "its log, if that is in another directory"),
+                Flag.bool("bundle", "also write a zip file for a bug report, without values or secrets, to BUNDLE"));
+    }
+
+    @Override
+    public List<String> normalize(List<String> arguments) {
+        return arguments.stream()
+                .flatMap(word -> word.startsWith("--bundle=") ? Stream.of(word.split("=", 2)) : Stream.of(word))
+                .toList();
+    }
+
+    @Override
+    public void run(RunningCommand command) throws InterruptedException {
+        boolean wantsBundle = command.arguments().isTrue("bundle");
+        Path bundle = Path.of(ServicesContext.positional(command, 0, wantsBundle ? 1 : 0).stream()
+                .findFirst()
+                .orElse("pharos-doctor-" + Instant.now().toString().replaceAll("[-:]|\\.\\d+", "") + ".zip"));
+        Optional<String> agent = ServicesContext.optionalString(command, "agent");
+        Optional<Path> dataDir =
+                ServicesContext.optionalString(command, "data-dir").map(Path::of);
+        Optional<Path> walDir =
+                ServicesContext.optionalString(command, "wal-dir").map(Path::of);
+        if (walDir.isPresent() && dataDir.isEmpty()) {
+            throw ExitException.badArguments("--wal-dir needs --data-dir");
+        }
+        try (ServicesContext context = ServicesContext.open(command)) {
+            ProgressLine progress = command.progress();
+            if (agent.isPresent()) {
+                new AgentCheck(agent.get(), context.timeout(), diagnosis).run();
+            }
+            dataDir.ifPresent(dir -> new DataDirCheck(DataDir.at(dir, walDir), diagnosis).run(progress));
+            if (agent.isEmpty() && dataDir.isEmpty()) {
+                checkCluster(context, command.arguments().isTrue("quick"), wantsBundle, progress);
+            }
+            progress.clear();
+            context.print(() -> diagnosis.toText(true), () -> JSON.toJsonTree(diagnosis));
+            if (wantsBundle) {
+                write(bundle);
+                context.warn("Wrote " + bundle + ". It may name members, users, services and folders of keys.");
+            }
+        }
+        if (!diagnosis.problems.isEmpty()) {
+            throw new ExitException(ExitCode.ERROR, "");
+        }
+    }
+
+    private void checkCluster(ServicesContext context, boolean isQuick, boolean wantsBundle, ProgressLine progress)
+            throws InterruptedException {
+        ConsolePages pages = new ConsolePages(context);
+        String folder = context.keys().folder();
+        try {
+            Map<String, String> parameters = Map.of("folder", folder, "quick", isQuick ? "true" : "");
+            JsonObject page = awaitComparison(pages.get("doctor", parameters), pages, parameters, progress);
+            addFindings(page);
+            if (wantsBundle) {
+                addFiles(page, pages);
+            }
+        } catch (CallFailedException failure) {
+            String reasons = ErrorHint.of(failure).replaceFirst("^Hint: ", "");
+            if (!failure.isTransient() || reasons.contains("--cacert") || reasons.contains("--cert")) {
+                throw failure;
+            }
+            List<String> waiting = context.client().endpoints().stream()
+                    .flatMap(endpoint -> askWhyWaiting(endpoint, context).stream())
+                    .toList();
+            if (!waiting.isEmpty()) {
+                waiting.forEach(member -> diagnosis.add("member-waiting", true, member, "", START_OTHERS));
+                return;
+            }
+            boolean lacksLeader = reasons.contains(EtcdError.NO_LEADER.message());
+            diagnosis.add(
+                    lacksLeader ? "no-leader" : "no-answer",
+                    true,
+                    lacksLeader ? "The cluster has no leader, so nobody can log in" : "No member answers",
+                    reasons.isEmpty() ? failure.description() : reasons,
+                    new Remedy(
+                            "Start the members that are down. If most are lost for good, see “Lost quorum” in"
+                                    + " docs/operate/recovery.md. If one doesn't start, check its log and its files:",
+                            "pharos doctor --data-dir /var/lib/pharos   # on its machine"));
+        }
+    }
+
+    /** A member that has started without a quorum answers only HTTP, with the reason. */
+    private static Optional<String> askWhyWaiting(Endpoint endpoint, ServicesContext context) {
+        if (endpoint.path().isPresent()) {
+            return Optional.empty();
+        }
+        Optional<TlsOptions> tls = context.tls();
+        boolean isSecure =
+                !endpoint.isPlaintext() && (tls.isPresent() || endpoint.text().startsWith("https"));
+        try {
+            var http =
+                    (HttpURLConnection) URI.create((isSecure ? "https://" : "http://") + endpoint.address() + "/health")
+                            .toURL()
+                            .openConnection(Proxy.NO_PROXY);
+            if (http instanceof HttpsURLConnection https && tls.isPresent()) {
+                https.setSSLSocketFactory(tls.get().toClientTls().loadForSockets());
+            }
+            http.setConnectTimeout(PROBE_MILLIS);
+            http.setReadTimeout(PROBE_MILLIS);
+            try (InputStream body = http.getResponseCode() == 503 ? http.getErrorStream() : null) {
+                return Optional.of(body == null ? "" : new String(body.readNBytes(1000), UTF_8).strip())
+                        .filter(text -> text.contains("is running, and waits"));
+            }
+        } catch (IOException silent) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the last page that it got. That says so if it lacks the comparison of the members' data. */
+    private static JsonObject awaitComparison(
+            JsonObject first, ConsolePages pages, Map<String, String> parameters, ProgressLine progress)
+            throws InterruptedException {
+        JsonObject page = first;
+        for (int i = 0;
+                i < MAX_COMPARISON_TRIES
+                        && ConsolePages.text(page, "isComparing").equals("true");
+                i++) {
+            progress.show("comparing the members' data");
+            page = pages.get("doctor", parameters);
+        }
+        return page;
+    }
+
+    private void addFindings(JsonObject page) {
+        for (JsonObject problem : ConsolePages.objects(page, "problems")) {
+            diagnosis.problems.add(new Problem(
+                    ConsolePages.text(problem, "code"),
+                    problem.get("isCritical").getAsBoolean(),
+                    ConsolePages.text(problem, "title"),
+                    ConsolePages.text(problem, "cause"),
+                    ConsolePages.text(problem, "step"),
+                    ConsolePages.text(problem, "command")));
+        }
+        diagnosis.checked.add("members "
+                + String.join(
+                        ", ",
+                        ConsolePages.objects(page, "members").stream()
+                                .map(member -> ConsolePages.text(member, "name"))
+                                .toList()));
+        diagnosis.checked.add(ConsolePages.text(page, "keys") + " keys");
+        if (page.has("services")) {
+            diagnosis.checked.add(ConsolePages.text(page, "services") + " services");
+        }
+        diagnosis.skipped.addAll(ConsolePages.strings(page, "skipped"));
+        for (JsonObject part : ConsolePages.objects(page, "memory")) {
+            diagnosis.memory.add(new Diagnosis.MemoryPart(
+                    ConsolePages.text(part, "process"),
+                    ConsolePages.text(part, "part"),
+                    part.get("usedBytes").getAsLong(),
+                    part.get("limitBytes").getAsLong()));
+        }
+    }
+
+    private void addFiles(JsonObject overview, ConsolePages pages) throws InterruptedException {
+        overview.remove("problems");
+        diagnosis.files.put("overview.json", JSON.toJson(overview));
+        try {
+            JsonObject bundle = pages.get("bundle", Map.of());
+            diagnosis.files.put("metrics.txt", bundle.remove("metrics").getAsString());
+            diagnosis.files.put("threads.txt", bundle.remove("threads").getAsString());
+            diagnosis.files.put("members.json", JSON.toJson(bundle));
+        } catch (ExitException | CallFailedException failure) {
+            diagnosis.skipped.add("the reports, metrics and threads for the bundle: " + failure.getMessage());
+        }
+    }
+
+    private void write(Path bundle) {
+        diagnosis.files.put(
+                "doctor.txt", BuildInfo.current().line() + ", " + Instant.now() + "\n\n" + diagnosis.toText(false));
+        try (ZipOutputStream zip = new ZipOutputStream(Channels.newOutputStream(Files.newByteChannel(
+                bundle,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))))) {
+            for (Map.Entry<String, String> file : diagnosis.files.entrySet()) {
+                zip.putNextEntry(new ZipEntry(file.getKey()));
+                zip.write(file.getValue().getBytes(UTF_8));
+            }
+        } catch (FileAlreadyExistsException exists) {
+            throw new IllegalStateException(bundle + " exists already; choose another name", exists);
+        } catch (IOException failure) {
+            throw new IllegalStateException("can't write " + bundle + ": " + failure, failure);
+        }
+    }
+}

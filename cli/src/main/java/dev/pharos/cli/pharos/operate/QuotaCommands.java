@@ -1,0 +1,275 @@
+package dev.pharos.cli.pharos.operate;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import dev.pharos.cli.frame.Command;
+import dev.pharos.cli.frame.CommandSyntax;
+import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.services.ServicesContext;
+import dev.pharos.client.Client;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Kv;
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.Endpoint;
+import dev.pharos.formats.internal.Quota;
+import dev.pharos.formats.internal.Quota.Kind;
+import dev.pharos.formats.internal.Quota.Limit;
+import dev.pharos.formats.internal.Quota.Subject;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.text.AlignedColumns;
+import dev.pharos.runtime.text.ProgressLine;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.value.Bytes;
+import io.netty.util.NetUtil;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** The commands of {@code pharos quota}. */
+public final class QuotaCommands {
+    private static final String SUBJECT = "user NAME | prefix PREFIX | address IP";
+
+    private QuotaCommands() {}
+
+    public static List<Command> all() {
+        CommandSyntax set = new CommandSyntax(
+                "set",
+                SUBJECT,
+                """
+                Limits a user, a prefix, or without authentication an address
+                Other limits of it stay, and the value "none" lifts one. For example:
+                  pharos quota set prefix jobs/ --bytes 100MiB --writes-per-second 50""",
+                flag(Limit.BYTES, "size of the live keys and values; for a user, of all that it may write"),
+                flag(Limit.KEYS, "number of those keys"),
+                flag(Limit.LEASES, "leases that it has asked for; for a prefix, that have a key in it"),
+                flag(Limit.WATCHES, "watches on each member"),
+                flag(Limit.WRITES_PER_SECOND, "requests that write; 0 stops them"),
+                flag(Limit.BYTES_PER_SECOND, "keys and values that are put, which fill the history"));
+        CommandSyntax clean = new CommandSyntax(
+                "clean",
+                "user NAME | address IP",
+                "Revokes the leases that a client has leaked: all its leases without keys\n"
+                        + "Stop the client first: one that runs may be about to use such a lease.",
+                Flag.bool("yes", "really revoke them"));
+        return List.of(
+                Command.of(set, QuotaCommands::set),
+                Command.of(new CommandSyntax("list", "", "Shows the quotas, and what is used"), QuotaCommands::list),
+                Command.of(new CommandSyntax("remove", SUBJECT, "Lifts all its limits"), QuotaCommands::remove),
+                Command.of(clean, QuotaCommands::clean));
+    }
+
+    private static Flag flag(Limit limit, String description) {
+        return Flag.string(limit.label(), "", description);
+    }
+
+    private static Subject subjectOf(RunningCommand command) {
+        List<String> words = ServicesContext.positional(command, 0, 2);
+        Kind kind = (words.size() == 2 ? Kind.named(words.get(0)) : Optional.<Kind>empty())
+                .orElseThrow(() -> ExitException.badArguments("say whose quota it is: " + SUBJECT));
+        String name = words.get(1);
+        if (kind == Kind.USER && name.isEmpty()) {
+            throw ExitException.badArguments("the name of the user is empty");
+        }
+        if (kind == Kind.ADDRESS && !name.equals("local")) {
+            name = Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(name))
+                    .orElseThrow(() -> ExitException.badArguments("give an IP address, or local for Unix sockets"))
+                    .getHostAddress();
+        }
+        return new Subject(kind, Bytes.fromUtf8(name));
+    }
+
+    private static void set(RunningCommand command) throws InterruptedException {
+        Subject subject = subjectOf(command);
+        Map<Limit, OptionalLong> changes = new EnumMap<>(Limit.class);
+        Arrays.stream(Limit.values())
+                .filter(limit -> command.arguments().isSet(limit.label()))
+                .forEach(limit ->
+                        changes.put(limit, parse(limit, command.arguments().string(limit.label()))));
+        if (changes.isEmpty()) {
+            throw ExitException.badArguments("give a limit, such as --keys 1000; see: pharos help quota set");
+        }
+        try (ServicesContext context = ServicesContext.connect(command)) {
+            int count = read(context).size();
+            Kv kv = context.client().kv().withTimeout(context.timeout());
+            Map<Limit, Long> limits = new EnumMap<>(Limit.class);
+            kv.get(subject.key())
+                    .flatMap(pair -> Quota.decode(pair.key(), pair.value()))
+                    .ifPresent(before -> limits.putAll(before.limits()));
+            if (limits.isEmpty() && count >= Quota.MAX_COUNT) {
+                throw ExitException.error("there are " + count + " quotas already; remove one first");
+            }
+            changes.forEach((limit, value) ->
+                    value.ifPresentOrElse(number -> limits.put(limit, number), () -> limits.remove(limit)));
+            if (limits.isEmpty()) {
+                kv.delete(Delete.key(subject.key()));
+            } else {
+                kv.put(Put.of(
+                        subject.key(),
+                        Bytes.fromUtf8(ExitException.checkingArguments(() -> new Quota(subject, limits))
+                                .toJson()
+                                .toString())));
+            }
+            print(context, read(context));
+        }
+    }
+
+    private static OptionalLong parse(Limit limit, String text) {
+        try {
+            return text.equals("none")
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(isSize(limit) ? ByteSizes.parse(text) : Long.parseLong(text));
+        } catch (ArithmeticException | NumberFormatException malformed) {
+            throw ExitException.badArguments("--" + limit.label() + " takes "
+                    + (isSize(limit) ? "a size such as 10MiB" : "a whole number") + " or none, not \"" + text + "\"");
+        }
+    }
+
+    private static boolean isSize(Limit limit) {
+        return limit == Limit.BYTES || limit == Limit.BYTES_PER_SECOND;
+    }
+
+    private static void remove(RunningCommand command) throws InterruptedException {
+        Subject subject = subjectOf(command);
+        try (ServicesContext context = ServicesContext.connect(command)) {
+            Kv kv = context.client().kv().withTimeout(context.timeout());
+            if (kv.delete(Delete.key(subject.key())).deleted() == 0) {
+                throw new IllegalStateException("there is no quota for " + subject + "; see: pharos quota list");
+            }
+            print(context, read(context));
+        }
+    }
+
+    private static void clean(RunningCommand command) throws InterruptedException {
+        Subject subject = subjectOf(command);
+        if (subject.kind() == Kind.PREFIX || !command.arguments().isTrue("yes")) {
+            throw ExitException.badArguments("this revokes all leases without keys of a user or an address, which"
+                    + " pharos top shows as UNUSED; stop its programs, and add --yes");
+        }
+        ProgressLine progress = command.progress();
+        Set<String> revoked = new HashSet<>();
+        List<String> failures = new ArrayList<>();
+        try (ServicesContext context = ServicesContext.connect(command)) {
+            for (Endpoint endpoint : context.client().endpoints()) {
+                try (Client member = context.client().forEndpoint(endpoint)) {
+                    // A member that is cut off from the others would list outdated leases.
+                    member.kv().withTimeout(context.timeout()).get(subject.key());
+                    Optional<String> problem =
+                            clean(subject, new ConsolePages(member, context.timeout()), revoked, progress);
+                    // Each member knows all leases of a user, but only the one that granted a lease knows its address.
+                    if (subject.kind() == Kind.USER) {
+                        failures.clear();
+                        problem.ifPresent(failures::add);
+                        break;
+                    }
+                    problem.ifPresent(failures::add);
+                } catch (CallFailedException failure) {
+                    failures.add(endpoint + ": " + failure.getMessage());
+                }
+            }
+            progress.clear();
+            if (subject.kind() == Kind.ADDRESS
+                    && failures.isEmpty()
+                    && countMembers(context) > context.client().endpoints().size()) {
+                failures.add(
+                        "only the member that granted a lease knows its address, so name all members in --endpoints");
+            }
+            context.print(
+                    () -> "Revoked " + revoked.size() + " leases.\n",
+                    () -> new Gson().toJsonTree(Map.of("revoked", revoked.size())));
+        }
+        if (!failures.isEmpty()) {
+            throw new IllegalStateException("some leases may be left: " + String.join("; ", failures));
+        }
+    }
+
+    private static int countMembers(ServicesContext context) {
+        return Futures.await(context.client()
+                        .rpc()
+                        .cluster()
+                        .list(MemberListRequest.getDefaultInstance(), context.timeout()))
+                .getMembersCount();
+    }
+
+    /** Revokes as many leases as the member counts at the start, and returns a problem if more have appeared since. */
+    private static Optional<String> clean(
+            Subject subject, ConsolePages pages, Set<String> revoked, ProgressLine progress)
+            throws InterruptedException {
+        Map<String, String> owner =
+                Map.of(subject.kind().label(), subject.name().toUtf8());
+        JsonObject page = pages.get("quotas", owner);
+        long left = page.get("unusedLeaseCount").getAsLong();
+        for (List<String> ids = ConsolePages.strings(page, "unusedLeases");
+                !ids.isEmpty();
+                ids = ConsolePages.strings(pages.get("quotas", owner), "unusedLeases")) {
+            if (left <= 0) {
+                return Optional.of(subject + " still creates leases without keys. Stop it, and run this again");
+            }
+            left -= ids.size();
+            List<CompletableFuture<?>> revokes = new ArrayList<>();
+            ids.forEach(id -> revokes.add(pages.client().leases().async().revoke(Long.parseUnsignedLong(id, 16))));
+            for (int i = 0; i < ids.size(); i++) {
+                try {
+                    Futures.await(revokes.get(i));
+                    revoked.add(ids.get(i));
+                } catch (CallFailedException failure) {
+                    if (!failure.is(EtcdError.LEASE_NOT_FOUND)) {
+                        throw failure;
+                    }
+                }
+            }
+            progress.show("revoked " + revoked.size() + " leases");
+        }
+        return Optional.empty();
+    }
+
+    private static void list(RunningCommand command) throws InterruptedException {
+        ServicesContext.positional(command, 0, 0);
+        try (ServicesContext context = ServicesContext.connect(command)) {
+            print(context, read(context));
+        }
+    }
+
+    private static List<JsonObject> read(ServicesContext context) throws InterruptedException {
+        return ConsolePages.objects(new ConsolePages(context).get("quotas", Map.of()), "quotas");
+    }
+
+    private static void print(ServicesContext context, List<JsonObject> quotas) {
+        context.print(
+                () -> quotas.isEmpty() ? "There are no quotas.\n" : table(quotas), () -> new Gson().toJsonTree(quotas));
+    }
+
+    private static String table(List<JsonObject> quotas) {
+        List<String> head = new ArrayList<>(List.of("KIND", "NAME"));
+        Arrays.stream(Limit.values()).forEach(limit -> head.add(limit.label().toUpperCase(Locale.ROOT)));
+        head.add("NOTE");
+        AlignedColumns table = AlignedColumns.withHead(head.toArray(String[]::new));
+        for (JsonObject quota : quotas) {
+            List<String> row = new ArrayList<>(List.of(ConsolePages.text(quota, "kind")));
+            row.add(ConsolePages.text(quota, "name").isEmpty() ? "\"\"" : ConsolePages.text(quota, "name"));
+            for (Limit limit : Limit.values()) {
+                String used = amount(quota.getAsJsonObject("used"), limit);
+                row.add((used.isEmpty() ? "" : used + "/") + amount(quota.getAsJsonObject("limits"), limit));
+            }
+            row.add(ConsolePages.text(quota, "warning"));
+            table.row(row.toArray(String[]::new));
+        }
+        return table.toString();
+    }
+
+    private static String amount(JsonObject amounts, Limit limit) {
+        String number = ConsolePages.text(amounts, limit.label());
+        return isSize(limit) && !number.isEmpty() ? ByteSizes.format(Long.parseLong(number)) : number;
+    }
+}

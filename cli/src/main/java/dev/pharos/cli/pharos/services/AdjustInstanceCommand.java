@@ -1,0 +1,177 @@
+package dev.pharos.cli.pharos.services;
+
+import dev.pharos.cli.frame.Command;
+import dev.pharos.cli.frame.CommandSyntax;
+import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.formats.registry.DiscoveryJsonCodec;
+import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
+import dev.pharos.formats.registry.InstanceOverride;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.MalformedValueException;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.runtime.process.ExitException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * {@code drain}, {@code offline} and {@code weight}: override the status or the weight that an instance reports. Each
+ * command changes only its own part of the override, but {@code --for} applies to the whole override.
+ */
+public final class AdjustInstanceCommand implements Command {
+    private static final Optional<InstanceStatus> DRAINING = Optional.of(InstanceStatus.DRAINING);
+    private static final int MAX_EARLIER_OVERRIDES = 100;
+    private static final Flag FOR =
+            Flag.duration("for", "0s", "remove the override after this time; 0s keeps it until a reset");
+    private static final Flag REASON = Flag.string("reason", "", "a note for your colleagues, shown by list and show");
+    private static final Flag AHEAD = Flag.bool("ahead", "accept an instance that isn't registered yet");
+
+    private static final Flag WAIT = Flag.duration(
+            "wait", "0s", "wait at most this long until all programs that follow the service have noticed");
+
+    private final CommandSyntax syntax;
+    private final Optional<InstanceStatus> status;
+
+    private AdjustInstanceCommand(CommandSyntax syntax, Optional<InstanceStatus> status) {
+        this.syntax = syntax;
+        this.status = status;
+    }
+
+    public static AdjustInstanceCommand drain() {
+        return new AdjustInstanceCommand(
+                new CommandSyntax(
+                        "drain",
+                        "SERVICE ID",
+                        "Stops new calls to an instance; calls in progress finish",
+                        AHEAD,
+                        FOR,
+                        REASON,
+                        WAIT),
+                Optional.of(InstanceStatus.DRAINING));
+    }
+
+    public static AdjustInstanceCommand offline() {
+        return new AdjustInstanceCommand(
+                new CommandSyntax(
+                        "offline",
+                        "SERVICE ID",
+                        "Takes an instance out of service for maintenance",
+                        AHEAD,
+                        FOR,
+                        REASON),
+                Optional.of(InstanceStatus.MAINTENANCE));
+    }
+
+    public static AdjustInstanceCommand weight() {
+        return new AdjustInstanceCommand(
+                new CommandSyntax(
+                        "weight",
+                        "SERVICE ID NUMBER",
+                        "Sets the share of calls of an instance; the default is 100",
+                        AHEAD,
+                        FOR,
+                        REASON),
+                Optional.empty());
+    }
+
+    @Override
+    public CommandSyntax syntax() {
+        return syntax;
+    }
+
+    @Override
+    public void run(RunningCommand command) throws InterruptedException {
+        int count = status.isPresent() ? 2 : 3;
+        List<String> positional = ServicesContext.positional(command, count, count);
+        Optional<Integer> weight = status.isPresent() ? Optional.empty() : Optional.of(parseWeight(positional.get(2)));
+        String reason = ServicesContext.optionalString(command, "reason").orElse("");
+        Optional<Duration> time = parseDuration(command);
+        InstanceOverride override = ExitException.checkingArguments(() -> new InstanceOverride(status, weight, reason));
+        try (ServicesContext context = ServicesContext.open(command)) {
+            String service = positional.get(0);
+            String id = positional.get(1);
+            context.requireNames(service, id);
+            Optional<InstanceRecord> before = command.arguments().isTrue("ahead")
+                    ? context.registry()
+                            .service(service)
+                            .map(known -> known.recordsById().get(id))
+                    : Optional.of(context.instance(service, id));
+            Optional<InstanceRecord> drained = before.filter(record ->
+                    record.override().flatMap(InstanceOverride::status).equals(DRAINING));
+            boolean isRepeat = time.isEmpty()
+                    && drained.filter(record -> hasPermanently(record, override))
+                            .isPresent();
+            long revision = isRepeat ? 0 : write(context, service, id, override, time);
+            InstanceStatusPrinter.print(context, service, id);
+            Duration wait = status.equals(DRAINING) ? command.arguments().duration(WAIT.name()) : Duration.ZERO;
+            if (!wait.isZero()
+                    && before.filter(AdjustInstanceCommand::drainsItself).isEmpty()) {
+                long start =
+                        drained.map(record -> startOfDrain(context, record)).orElse(revision);
+                FollowerSyncWait.await(context, service, start, wait);
+            }
+        }
+    }
+
+    private static boolean hasPermanently(InstanceRecord record, InstanceOverride wanted) {
+        return record.overrideLease() == 0
+                && record.override()
+                        .filter(stored -> wanted.withDefaultsFrom(stored).equals(stored))
+                        .isPresent();
+    }
+
+    /** Followers acknowledge only the change that starts a drain, so a repeated command must wait for that one. */
+    private static long startOfDrain(ServicesContext context, InstanceRecord record) {
+        Get override = Get.key(context.keys().key(record.service(), KeyType.OVERRIDE, record.id()));
+        long start = record.overrideRevision();
+        try {
+            for (int step = 0; step < MAX_EARLIER_OVERRIDES; step++) {
+                Optional<KeyValue> earlier = context.client()
+                        .kv()
+                        .get(override.atRevision(start - 1))
+                        .first()
+                        .filter(pair -> DiscoveryJsonCodec.decodeOverride(pair.value())
+                                .status()
+                                .equals(DRAINING));
+                if (earlier.isEmpty()) {
+                    break;
+                }
+                start = earlier.get().modRevision();
+            }
+        } catch (CallFailedException | MalformedValueException unknown) {
+            // A later revision can only make the wait longer.
+        }
+        return start;
+    }
+
+    private static boolean drainsItself(InstanceRecord record) {
+        return record.reported().map(ServiceInstance::status).equals(DRAINING);
+    }
+
+    private static long write(
+            ServicesContext context, String service, String id, InstanceOverride override, Optional<Duration> time) {
+        return time.isPresent()
+                ? context.admin().override(service, id, override, time.get())
+                : context.admin().override(service, id, override);
+    }
+
+    private static int parseWeight(String text) {
+        try {
+            return Integer.parseInt(text);
+        } catch (NumberFormatException none) {
+            throw ExitException.badArguments("the weight must be an integer: " + text);
+        }
+    }
+
+    private static Optional<Duration> parseDuration(RunningCommand command) {
+        Duration time = command.arguments().duration("for");
+        if (time.isNegative() || (!time.isZero() && time.toSeconds() == 0)) {
+            throw ExitException.badArguments("--for must be at least 1s");
+        }
+        return time.isZero() ? Optional.empty() : Optional.of(Duration.ofSeconds(time.toSeconds()));
+    }
+}

@@ -1,0 +1,107 @@
+package dev.pharos.cli.pharos.services;
+
+import dev.pharos.cli.frame.Command;
+import dev.pharos.cli.frame.CommandSyntax;
+import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.Flag.ValueType;
+import dev.pharos.cli.frame.ParsedArguments;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.text.ByteText;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/** {@code register}: registers a service for a program without a discovery client, as long as that runs. */
+public final class RegisterServiceCommand implements Command {
+    @Override
+    public CommandSyntax syntax() {
+        return new CommandSyntax(
+                "register",
+                "SERVICE [-- COMMAND ...]",
+                "Registers a service while a command runs, or until it is interrupted",
+                Flag.bool("at-once", "register before the command accepts connections at the first port"),
+                Flag.duration("grace", "2s", "at shutdown, wait at most this long until no new calls arrive"),
+                Flag.string("host", "", "address for other programs; detected by default"),
+                Flag.string("id", "", "id of the instance; host and first port by default"),
+                strings("metadata", "NAME=VALUE; can be repeated"),
+                strings("port", "NAME=NUMBER; can be repeated"),
+                strings("tag", "a tag; can be repeated"),
+                Flag.duration("ttl", "10s", "remove the instance after this time if this program crashes"),
+                Flag.string("version", "", "version of the program"),
+                Flag.integer("weight", "100", "share of the calls, relative to other instances"),
+                Flag.string("zone", "", "zone of the instance"));
+    }
+
+    private static Flag strings(String name, String summary) {
+        return new Flag(name, Flag.NO_SHORTHAND, ValueType.STRINGS, "", summary);
+    }
+
+    @Override
+    public void run(RunningCommand runningCommand) throws InterruptedException {
+        List<String> positional = runningCommand.positional();
+        int own = positional.size() - Math.max(0, runningCommand.arguments().countAfterDashes());
+        if (own != 1) {
+            throw ExitException.badArguments("specify one service, and its command after --");
+        }
+        RegistrationRequest registrationRequest =
+                registrationRequest(runningCommand, ByteText.toUnicode(positional.get(0)));
+        List<String> command = positional.subList(own, positional.size());
+        try (ServicesContext context = ServicesContext.open(runningCommand);
+                DiscoveryClient discovery = DiscoveryClient.of(
+                        context.client(), DiscoveryOptions.defaults().withKeys(context.keys()))) {
+            RegistrationReporter reporter = new RegistrationReporter(discovery, registrationRequest, runningCommand);
+            if (command.isEmpty()) {
+                reporter.runUntilShutdown(runningCommand.signals());
+            } else {
+                boolean waits = !runningCommand.arguments().isTrue("at-once")
+                        && !registrationRequest.ports().isEmpty();
+                new SupervisedProcess(runningCommand, reporter, waits).run(command);
+            }
+        }
+    }
+
+    private static RegistrationRequest registrationRequest(RunningCommand runningCommand, String service) {
+        ParsedArguments arguments = runningCommand.arguments();
+        try {
+            RegistrationRequest registrationRequest = RegistrationRequest.of(service)
+                    .withAttributes(attributes(runningCommand))
+                    .withWeight(Math.toIntExact(arguments.integer("weight")))
+                    .withTtl(arguments.duration("ttl"))
+                    .withDrainTimeout(arguments.duration("grace"));
+            for (Map.Entry<String, String> port : NameValueArguments.parse(strings(arguments, "port"), "a port")
+                    .entrySet()) {
+                registrationRequest = registrationRequest.withPort(port.getKey(), Integer.parseInt(port.getValue()));
+            }
+            // Otherwise the discovery client would use the ports of this process.
+            registrationRequest =
+                    registrationRequest.ports().isEmpty() ? registrationRequest.withoutPort() : registrationRequest;
+            registrationRequest = ServicesContext.optionalString(runningCommand, "host")
+                    .map(registrationRequest::withHost)
+                    .orElse(registrationRequest);
+            return ServicesContext.optionalString(runningCommand, "id")
+                    .map(registrationRequest::withId)
+                    .orElse(registrationRequest);
+        } catch (NumberFormatException none) {
+            throw ExitException.badArguments("a port must have the form NAME=NUMBER: " + arguments.string("port"));
+        } catch (IllegalArgumentException | ArithmeticException invalid) {
+            throw ExitException.badArguments(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private static InstanceAttributes attributes(RunningCommand runningCommand) {
+        return new InstanceAttributes(
+                ServicesContext.optionalString(runningCommand, "zone").orElse(""),
+                ServicesContext.optionalString(runningCommand, "version").orElse(""),
+                new TreeSet<>(strings(runningCommand.arguments(), "tag")),
+                NameValueArguments.parse(strings(runningCommand.arguments(), "metadata"), "metadata"));
+    }
+
+    private static List<String> strings(ParsedArguments arguments, String flag) {
+        return arguments.strings(flag).stream().map(ByteText::toUnicode).toList();
+    }
+}

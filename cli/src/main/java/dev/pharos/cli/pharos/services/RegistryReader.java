@@ -1,0 +1,95 @@
+package dev.pharos.cli.pharos.services;
+
+import dev.pharos.cli.pharos.services.InstanceRecord.ParsedValue;
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Kv;
+import dev.pharos.client.lease.LeaseInfo;
+import dev.pharos.client.lease.Leases;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.formats.internal.ConsumerAck;
+import dev.pharos.formats.registry.DiscoveryJsonCodec;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
+import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.formats.registry.ServiceSettings;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Reads services from the registry. Each method sends requests and blocks until the response arrives. */
+public final class RegistryReader {
+    private final Kv kv;
+    private final Leases leases;
+    private final DiscoveryKeys keys;
+
+    public RegistryReader(Client client, Duration timeout, DiscoveryKeys keys) {
+        this.kv = client.kv().withTimeout(timeout);
+        this.leases = client.leases().withTimeout(timeout);
+        this.keys = keys;
+    }
+
+    /** All services, by name. */
+    public SortedMap<String, ServiceRecord> services() {
+        return read(keys.rootPrefix());
+    }
+
+    /** One service; empty if it has neither instances nor overrides nor settings. */
+    public Optional<ServiceRecord> service(String name) {
+        return Optional.ofNullable(read(keys.servicePrefix(name)).get(name));
+    }
+
+    public FollowerSummary followers(String service) {
+        String prefix = keys.consumerAckPrefix(service);
+        List<ConsumerAck> all = kv.get(Get.prefix(prefix)).keyValues().stream()
+                .filter(pair -> !DiscoveryKeys.isFenceKey(prefix, pair.key()))
+                .map(pair -> ConsumerAck.parse(pair.value().toUtf8()))
+                .toList();
+        return new FollowerSummary(
+                all.stream().mapToLong(ConsumerAck::followers).sum(),
+                all.stream().mapToLong(ConsumerAck::revision).min().orElse(0),
+                all.stream().mapToLong(ConsumerAck::holding).sum());
+    }
+
+    /** A lease; empty if it has expired or {@code id} is 0. */
+    public Optional<LeaseInfo> lease(long id) {
+        return id == 0 ? Optional.empty() : leases.find(id);
+    }
+
+    private SortedMap<String, ServiceRecord> read(String prefix) {
+        Map<ParsedKey, KeyValue> pairs = new HashMap<>();
+        try (Stream<KeyValue> all = kv.scan(Get.prefix(prefix))) {
+            all.forEach(pair -> keys.parse(pair.key()).ifPresent(key -> pairs.put(key, pair)));
+        }
+        SortedMap<String, SortedSet<String>> ids = new TreeMap<>();
+        for (ParsedKey key : pairs.keySet()) {
+            SortedSet<String> records = ids.computeIfAbsent(key.service(), first -> new TreeSet<>());
+            if (key.keyType() != KeyType.SETTINGS) {
+                records.add(key.id());
+            }
+        }
+        SortedMap<String, ServiceRecord> services = new TreeMap<>();
+        ids.forEach((name, records) -> services.put(name, service(name, records, pairs)));
+        return services;
+    }
+
+    private static ServiceRecord service(String name, SortedSet<String> ids, Map<ParsedKey, KeyValue> pairs) {
+        SortedMap<String, InstanceRecord> records = new TreeMap<>();
+        for (String id : ids) {
+            Optional<KeyValue> registration = Optional.ofNullable(pairs.get(new ParsedKey(name, KeyType.INSTANCE, id)));
+            Optional<KeyValue> override = Optional.ofNullable(pairs.get(new ParsedKey(name, KeyType.OVERRIDE, id)));
+            records.put(id, InstanceRecord.of(name, id, registration, override));
+        }
+        Optional<KeyValue> text = Optional.ofNullable(pairs.get(new ParsedKey(name, KeyType.SETTINGS, "")));
+        ParsedValue<ServiceSettings> settings =
+                ParsedValue.of(text, pair -> DiscoveryJsonCodec.decodeSettings(pair.value()));
+        return new ServiceRecord(name, settings.value().orElse(ServiceSettings.EMPTY), settings.problem(), records);
+    }
+}

@@ -1,0 +1,237 @@
+package dev.pharos.cli.pharos.services;
+
+import dev.pharos.recovery.backup.ClusterAccess;
+import com.google.gson.JsonElement;
+import dev.pharos.cli.frame.CommonFlags;
+import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.PasswordPrompt;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.client.Client;
+import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.TlsOptions;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.discovery.admin.DiscoveryAdmin;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.formats.registry.SiteLink;
+import dev.pharos.runtime.process.ExitCode;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.TerminalText;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What the commands share: the client, the registry and the output. To be closed by the command. */
+public final class ServicesContext implements AutoCloseable {
+    /** The flags of commands that need no registry. */
+    public static final List<Flag> CONNECTION_FLAGS = Stream.concat(
+                    Stream.of(CommonFlags.OUTPUT),
+                    ConnectionFlags.ALL.stream()
+                            .map(flag -> flag.label().isEmpty()
+                                    ? Flag.bool(flag.name(), flag.description())
+                                    : Flag.string(flag.name(), "", flag.description())))
+            .toList();
+
+    /** The flags of all other commands. */
+    public static final List<Flag> FLAGS = Stream.concat(
+                    Stream.of(Flag.string("folder", DiscoveryKeys.defaults().folder(), "key prefix of the registry")),
+                    CONNECTION_FLAGS.stream())
+            .toList();
+
+    static final Flag SITE = Flag.string("site", "", "read the copy of this other site");
+
+    private static final int MAX_LISTED_IDS = 10;
+
+    private final RunningCommand command;
+    private final DiscoveryKeys keys;
+    private final boolean isJson;
+    private final Client client;
+
+    private final Duration timeout;
+    private final ConnectionFlags flags;
+
+    private ServicesContext(RunningCommand command, DiscoveryKeys keys) {
+        this.command = command;
+        this.isJson = CommonFlags.isJsonOutput(command.arguments());
+        this.keys = keys;
+        this.flags = ExitException.checkingArguments(() -> connectionFlags(command));
+        this.timeout = ExitException.checkingArguments(
+                () -> flags.duration("command-timeout").orElseThrow());
+        this.client = ExitException.checkingArguments(() -> flags.builder().build());
+    }
+
+    /**
+     * Checks the flags. It connects and logs in on first use, so no server has to be available yet.
+     *
+     * @throws ExitException if a flag is invalid
+     */
+    public static ServicesContext open(RunningCommand command) {
+        return new ServicesContext(command, keysOf(command));
+    }
+
+    /** Like {@link #open}, for a command with only the {@link #CONNECTION_FLAGS}. */
+    public static ServicesContext connect(RunningCommand command) {
+        return new ServicesContext(command, DiscoveryKeys.defaults());
+    }
+
+    private static DiscoveryKeys keysOf(RunningCommand command) {
+        return ExitException.checkingArguments(
+                () -> new DiscoveryKeys(ByteText.toUnicode(command.arguments().string("folder"))));
+    }
+
+    /** Opens the copy of the site that {@link #SITE} names, and says how current it is. */
+    static ServicesContext openSite(RunningCommand command) {
+        Optional<SiteKeys> site = optionalString(command, SITE.name())
+                .map(name -> ExitException.checkingArguments(() -> new SiteKeys(name)));
+        if (site.isEmpty()) {
+            return open(command);
+        }
+        ServicesContext context = new ServicesContext(command, site.get().copyOf(keysOf(command)));
+        try {
+            SiteLink link = SiteLink.read(
+                            site.get(),
+                            keysOf(command).rootPrefix(),
+                            key -> context.client.kv().get(key).map(KeyValue::value))
+                    .orElseThrow(() -> new IllegalStateException(
+                            "this cluster has no link from a site " + site.get().site() + "; see: pharos sites list"));
+            context.warn("the copy of the site " + link.site() + " is " + link.describe(Instant.now()));
+            return context;
+        } catch (RuntimeException failure) {
+            context.close();
+            throw failure;
+        }
+    }
+
+    private static ConnectionFlags connectionFlags(RunningCommand command) {
+        ConnectionFlags flags = ConnectionFlags.of(
+                toUnicode(command.arguments().values()),
+                toUnicode(command.processContext().environment()));
+        for (Map.Entry<String, String> timeout : command.defaultTimeouts().entrySet()) {
+            if (flags.duration(timeout.getKey()).isEmpty()) {
+                flags = flags.with(timeout.getKey(), timeout.getValue());
+            }
+        }
+        return flags.lacksPassword()
+                ? flags.with("password", ByteText.toUnicode(PasswordPrompt.ask(command, "Password: ")))
+                : flags;
+    }
+
+    private static Map<String, String> toUnicode(Map<String, String> bytes) {
+        Map<String, String> texts = new HashMap<>(bytes);
+        texts.replaceAll((name, value) -> ByteText.toUnicode(value));
+        return texts;
+    }
+
+    /**
+     * The positional arguments as ordinary text.
+     *
+     * @throws ExitException if there are too few or too many
+     */
+    public static List<String> positional(RunningCommand command, int min, int max) {
+        List<String> positional = command.positional();
+        if (positional.size() < min || positional.size() > max) {
+            throw ExitException.badArguments((positional.size() < min ? "missing argument" : "too many arguments")
+                    + "; run the command with --help for usage");
+        }
+        return positional.stream().map(ByteText::toUnicode).toList();
+    }
+
+    /** The value of a flag as ordinary text; empty if it isn't set. */
+    public static Optional<String> optionalString(RunningCommand command, String flag) {
+        return Optional.of(ByteText.toUnicode(command.arguments().string(flag))).filter(text -> !text.isEmpty());
+    }
+
+    public Client client() {
+        return client;
+    }
+
+    public ClusterAccess access() {
+        return new ClusterAccess(client, timeout);
+    }
+
+    public Optional<TlsOptions> tls() {
+        return flags.tls();
+    }
+
+    public DiscoveryKeys keys() {
+        return keys;
+    }
+
+    /** Reports an invalid service name or instance ID as a usage error. */
+    void requireNames(String service, String id) {
+        ExitException.checkingArguments(() -> keys.key(service, DiscoveryKeys.KeyType.INSTANCE, id));
+    }
+
+    public RegistryReader registry() {
+        return new RegistryReader(client, timeout(), keys);
+    }
+
+    public DiscoveryAdmin admin() {
+        return new DiscoveryAdmin(
+                client.kv().withTimeout(timeout()), client.leases().withTimeout(timeout()), keys);
+    }
+
+    public Duration timeout() {
+        return timeout;
+    }
+
+    /**
+     * Reads a service.
+     *
+     * @throws ExitException if the registry has neither instances nor settings of it
+     */
+    public ServiceRecord service(String name) {
+        ExitException.checkingArguments(() -> keys.servicePrefix(name));
+        return registry().service(name).orElseThrow(() -> notFound(name, "the registry has no service " + name));
+    }
+
+    /**
+     * Reads an instance.
+     *
+     * @throws ExitException if the registry has neither the instance nor an override for it
+     */
+    public InstanceRecord instance(String service, String id) {
+        Map<String, InstanceRecord> records = service(service).recordsById();
+        return Optional.ofNullable(records.get(id))
+                .orElseThrow(() -> notFound(
+                        service,
+                        "the registry has no instance " + service + "/" + id + "; it has "
+                                + (records.isEmpty() ? "only settings" : joinIds(records.keySet()))));
+    }
+
+    private static String joinIds(Set<String> ids) {
+        return ids.stream().limit(MAX_LISTED_IDS).collect(Collectors.joining(", "))
+                + (ids.size() > MAX_LISTED_IDS ? ", ..." : "");
+    }
+
+    /** Also mentions programs that still call instances which the registry has lost. */
+    private ExitException notFound(String service, String text) {
+        FollowerSummary summary = registry().followers(service);
+        return new ExitException(
+                ExitCode.ERROR, ByteText.ofUnicode(text + (summary.holdingCount() == 0 ? "" : "; " + summary.text())));
+    }
+
+    /** Prints a result in the requested format. */
+    public void print(Supplier<String> text, Supplier<JsonElement> json) {
+        String output = isJson ? TerminalText.json(json.get() + "\n") : TerminalText.lines(text.get());
+        command.out().print(ByteText.ofUnicode(output)).flush();
+    }
+
+    /** Prints a warning to standard error. */
+    public void warn(String text) {
+        command.printDiagnostic(ByteText.ofUnicode(TerminalText.lines(text)));
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

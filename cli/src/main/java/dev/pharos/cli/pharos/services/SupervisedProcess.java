@@ -1,0 +1,88 @@
+package dev.pharos.cli.pharos.services;
+
+import dev.pharos.cli.frame.ChildProcess;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.process.ShutdownSignals;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs a command and registers its service meanwhile. Not thread-safe.
+ *
+ * <pre>
+ *   started --accepts connections--&gt; registered --signal--&gt; drained --SIGTERM--&gt; ended
+ *      |                                 |
+ *      +-------- command ends -----------+--&gt; deregistered
+ * </pre>
+ */
+final class SupervisedProcess {
+    private static final long POLL_MILLIS = 100;
+    private static final int CONNECT_TIMEOUT_MILLIS = 500;
+
+    private final RunningCommand runningCommand;
+    private final RegistrationReporter reporter;
+    private final boolean awaitsPort;
+
+    /** @param awaitsPort whether to register only when the command accepts connections at the first port */
+    SupervisedProcess(RunningCommand runningCommand, RegistrationReporter reporter, boolean awaitsPort) {
+        this.runningCommand = runningCommand;
+        this.reporter = reporter;
+        this.awaitsPort = awaitsPort;
+    }
+
+    /** @throws ExitException with the exit code of the command if that isn't 0 */
+    void run(List<String> command) throws InterruptedException {
+        ShutdownSignals signals = runningCommand.signals();
+        Process process = ChildProcess.start(runningCommand, command);
+        SignalForwarder.forwardTo(process.pid());
+        try {
+            supervise(process, signals);
+            reporter.deregister();
+        } finally {
+            // Also after an exception: nothing else would end the command.
+            process.destroy();
+        }
+        int status = process.waitFor();
+        if (status != 0) {
+            throw ExitException.silent(status);
+        }
+    }
+
+    /** Returns when the command ends or the program is interrupted. */
+    private void supervise(Process process, ShutdownSignals signals) throws InterruptedException {
+        boolean isRegistered = false;
+        boolean isRunning = true;
+        while (isRunning && !signals.isReceived()) {
+            if (!isRegistered && (!awaitsPort || acceptsConnections())) {
+                reporter.register();
+                isRegistered = true;
+            }
+            reporter.reportState();
+            isRunning = !process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Tries all addresses at which the command may listen. */
+    private boolean acceptsConnections() {
+        int port = reporter.request().ports().values().iterator().next();
+        return acceptsConnections("localhost", port)
+                || reporter.request()
+                        .host()
+                        .filter(host -> acceptsConnections(host, port))
+                        .isPresent()
+                || acceptsConnections(reporter.ownHost(), port);
+    }
+
+    private static boolean acceptsConnections(String host, int port) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MILLIS);
+            return true;
+        } catch (IOException notYet) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package dev.pharos.client.internal;
+
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.value.Bytes;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Thrown if a library on the class path doesn't work with this client or with another library. The message names the
+ * jars and the solution. Versions are checked only after a failure, because many combinations work.
+ */
+public final class IncompatibleLibraryError extends LinkageError {
+    private static final long serialVersionUID = 1;
+
+    private IncompatibleLibraryError(String message, Throwable cause) {
+        super(message, cause);
+    }
+
+    /**
+     * Runs code that uses the libraries for the first time, and explains a failure that mismatched versions may have
+     * caused.
+     *
+     * @throws IncompatibleLibraryError if the code fails and the class path contains other versions than expected
+     */
+    public static <T> T explainLinkageErrors(Supplier<T> firstUse) {
+        try {
+            verifyProtobuf();
+            return firstUse.get();
+        } catch (LinkageError | UnsupportedOperationException failure) {
+            List<ClasspathLibrary> mismatched = ClasspathLibrary.findAll(loader()).stream()
+                    .filter(library -> !library.mismatchedJars().isEmpty())
+                    .toList();
+            if (mismatched.isEmpty()) {
+                throw failure;
+            }
+            throw new IncompatibleLibraryError(explain(failure, mismatched), failure);
+        }
+    }
+
+    /** Protobuf runtimes that are much older than the generated code fail here. */
+    private static void verifyProtobuf() {
+        Bytes key = Bytes.fromUtf8("key");
+        RangeRequest message =
+                RangeRequest.newBuilder().setKey(key.toByteString()).build();
+        if (!Bytes.fromByteString(message.toBuilder().getKey()).equals(key)) {
+            throw new UnsupportedOperationException("protobuf messages lose their content");
+        }
+    }
+
+    /** Returns a hint for error messages if parts of different versions are on the class path, or an empty text. */
+    public static String mixedVersionsHint() {
+        return MixedVersionsHint.TEXT;
+    }
+
+    /** Examines the class path once, on first use. */
+    private static final class MixedVersionsHint {
+        private static final String TEXT = text();
+
+        private static String text() {
+            List<ClasspathLibrary> mixed = ClasspathLibrary.findAll(loader()).stream()
+                    .filter(ClasspathLibrary::hasMixedVersions)
+                    .toList();
+            return mixed.isEmpty() ? "" : "; the class path mixes different versions of a library: " + describe(mixed);
+        }
+    }
+
+    private static ClassLoader loader() {
+        ClassLoader own = IncompatibleLibraryError.class.getClassLoader();
+        return own == null ? ClassLoader.getSystemClassLoader() : own;
+    }
+
+    private static String explain(Throwable failure, List<ClasspathLibrary> mismatched) {
+        return "the libraries on the class path do not fit together (" + failure + "): " + describe(mismatched)
+                + ". Import the BOM of each in the version named here, so that all its parts agree, or depend on"
+                + " dev.pharos:pharos-client-shaded instead of pharos-client: it brings its own";
+    }
+
+    private static String describe(List<ClasspathLibrary> libraries) {
+        return libraries.stream()
+                .map(library -> "this client was built with " + library.group() + " " + library.version()
+                        + ", but there is " + String.join(", ", library.mismatchedJars()))
+                .collect(Collectors.joining("; "));
+    }
+}

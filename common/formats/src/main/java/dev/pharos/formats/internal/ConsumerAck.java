@@ -1,0 +1,42 @@
+package dev.pharos.formats.internal;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * How far consumers have followed a service: one that writes its own key, or all that are connected to a member. Stored
+ * as {@code 57} or {@code 57 holding} for one, and as {@code 57 followers=300 holding=2} for several.
+ *
+ * @param revision the revision of the service that all of them have processed
+ * @param holding how many of them keep instances that the registry has lost
+ */
+public record ConsumerAck(long revision, int followers, int holding) {
+
+    private static final Pattern FORMAT =
+            Pattern.compile("(\\d{1,18})(?:( holding)| followers=(\\d{1,9}) holding=(\\d{1,9}))?");
+
+    /** Returns the acknowledgement of a single consumer. */
+    public static ConsumerAck of(long revision, boolean isHolding) {
+        return new ConsumerAck(revision, 1, isHolding ? 1 : 0);
+    }
+
+    /** Parses a stored acknowledgement. A malformed one counts as up to date, so that nobody waits for it. */
+    public static ConsumerAck parse(String value) {
+        Matcher parts = FORMAT.matcher(value);
+        if (!parts.matches()) {
+            return of(Long.MAX_VALUE, false);
+        }
+        long revision = Long.parseLong(parts.group(1));
+        return parts.group(3) == null
+                ? of(revision, parts.group(2) != null)
+                : new ConsumerAck(revision, Integer.parseInt(parts.group(3)), Integer.parseInt(parts.group(4)));
+    }
+
+    /** Returns the stored form. */
+    public String encode() {
+        if (followers == 1) {
+            return revision + (holding > 0 ? " holding" : "");
+        }
+        return revision + " followers=" + followers + " holding=" + holding;
+    }
+}

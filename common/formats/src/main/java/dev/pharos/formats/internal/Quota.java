@@ -1,0 +1,152 @@
+package dev.pharos.formats.internal;
+
+import dev.pharos.wire.error.ErrorExplanation;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.pharos.wire.internal.Tenant;
+import dev.pharos.wire.value.Bytes;
+import io.grpc.Status;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What an operator allows a user, an address or a prefix. It is stored as a JSON object of numbers in the key {@code
+ * pharos.quotas/KIND/NAME}. Immutable.
+ */
+public record Quota(Subject subject, Map<Limit, Long> limits) {
+    public static final Bytes KEYS = Bytes.fromUtf8("pharos.quotas/");
+
+    /** Members ignore the quotas after this many. */
+    public static final int MAX_COUNT = 1000;
+
+    private static final int MAX_BYTES = 1024;
+
+    /** What can be limited. */
+    public enum Limit {
+        BYTES("bytes"),
+        KEYS("keys"),
+        LEASES("leases"),
+        WATCHES("watches on each member"),
+        WRITES_PER_SECOND("writes a second"),
+        BYTES_PER_SECOND("bytes a second");
+
+        private final String unit;
+
+        Limit(String unit) {
+            this.unit = unit;
+        }
+
+        /** Returns the name of the flag, and of the field in JSON. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+
+        public boolean isRate() {
+            return this == WRITES_PER_SECOND || this == BYTES_PER_SECOND;
+        }
+    }
+
+    /** What the name of a subject stands for. */
+    public enum Kind {
+        USER,
+        /** It only counts while authentication is disabled. */
+        ADDRESS,
+        PREFIX;
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        public static Optional<Kind> named(String label) {
+            return Arrays.stream(values())
+                    .filter(kind -> kind.label().equals(label))
+                    .findAny();
+        }
+    }
+
+    /** What a quota applies to. */
+    public record Subject(Kind kind, Bytes name) {
+        public static Subject of(Tenant tenant) {
+            return new Subject(
+                    tenant.kind() == Tenant.Kind.USER ? Kind.USER : Kind.ADDRESS, Bytes.fromUtf8(tenant.name()));
+        }
+
+        /** Returns the tenant of a user or an address. */
+        public Tenant tenant() {
+            return new Tenant(kind == Kind.USER ? Tenant.Kind.USER : Tenant.Kind.ADDRESS, name.toUtf8());
+        }
+
+        public Bytes key() {
+            return KEYS.concat(Bytes.fromUtf8(kind.label() + "/")).concat(name);
+        }
+
+        @Override
+        public String toString() {
+            return kind.label() + " " + name;
+        }
+    }
+
+    /** @throws IllegalArgumentException if a limit is negative, or doesn't suit the subject */
+    public Quota {
+        Map<Limit, Long> sorted = new EnumMap<>(Limit.class);
+        sorted.putAll(limits);
+        limits = Collections.unmodifiableMap(sorted);
+        if (subject.name().length() > MAX_BYTES) {
+            throw new IllegalArgumentException("the name of a quota may have " + MAX_BYTES + " bytes at most");
+        }
+        if (limits.values().stream().anyMatch(limit -> limit < 0)) {
+            throw new IllegalArgumentException("a limit must not be negative");
+        }
+        if (subject.kind() == Kind.ADDRESS && (limits.containsKey(Limit.BYTES) || limits.containsKey(Limit.KEYS))) {
+            throw new IllegalArgumentException(
+                    "the store doesn't know from which address a key came; limit the bytes and keys of a prefix");
+        }
+    }
+
+    /** Reads a pair below {@link #KEYS}; empty if it is malformed. Limits of later versions are ignored. */
+    public static Optional<Quota> decode(Bytes key, Bytes value) {
+        try {
+            Kind kind = Kind.named(key.slice(KEYS.length()).toUtf8().split("/", 2)[0])
+                    .orElseThrow();
+            Bytes name = key.slice(KEYS.length() + kind.label().length() + 1).compact();
+            JsonObject json = JsonParser.parseString(
+                            value.slice(0, Math.min(value.length(), MAX_BYTES)).toUtf8())
+                    .getAsJsonObject();
+            Map<Limit, Long> limits = new EnumMap<>(Limit.class);
+            for (Limit limit : Limit.values()) {
+                if (json.has(limit.label())) {
+                    limits.put(limit, json.get(limit.label()).getAsLong());
+                }
+            }
+            return Optional.of(new Quota(new Subject(kind, name), limits));
+        } catch (RuntimeException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    public JsonObject toJson() {
+        JsonObject json = new JsonObject();
+        limits.forEach((limit, value) -> json.addProperty(limit.label(), value));
+        return json;
+    }
+
+    /** Returns a limit; the largest number if there is none. */
+    public long limit(Limit limit) {
+        return limits.getOrDefault(limit, Long.MAX_VALUE);
+    }
+
+    /** Returns the reason to refuse a request. It is not in the status' details, which etcd's clients don't show. */
+    public String describeExcess(Limit limit) {
+        return (limit.isRate() && limit(limit) > 0 ? ErrorExplanation.RATE_EXCEEDED : ErrorExplanation.QUOTA_EXCEEDED) + subject + " has a limit of "
+                + limit(limit) + " for " + limit.unit + "; see: pharos quota list";
+    }
+
+    /** Returns the error for a request that was not proposed because of a limit. */
+    public RuntimeException exceeded(Limit limit) {
+        return Status.RESOURCE_EXHAUSTED.withDescription(describeExcess(limit)).asRuntimeException();
+    }
+}

@@ -1,0 +1,40 @@
+package dev.pharos.formats.internal.config;
+
+import dev.pharos.wire.value.Bytes;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The value of a key of the configuration.
+ *
+ * @param revision that of its last change
+ */
+public record ConfigEntry(Bytes value, long revision, boolean hasLease) {
+    private static final int HASH_BYTES = 16;
+
+    /** Returns the name of a content. */
+    public static String hash(Bytes value) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(value.toByteArray()), 0, HASH_BYTES);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    /** Returns the name of a key's content; empty if it has none. */
+    public static String hash(Map<String, ConfigEntry> entries, String key) {
+        ConfigEntry entry = entries.get(key);
+        return entry == null ? "" : hash(entry.value());
+    }
+
+    public static SortedMap<String, Bytes> values(Map<String, ConfigEntry> entries) {
+        SortedMap<String, Bytes> values = new TreeMap<>();
+        entries.forEach((key, entry) -> values.put(key, entry.value()));
+        return values;
+    }
+}

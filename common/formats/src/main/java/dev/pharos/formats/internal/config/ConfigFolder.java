@@ -1,0 +1,61 @@
+package dev.pharos.formats.internal.config;
+
+import java.util.Locale;
+
+/**
+ * The keys of a folder of configuration. For {@code config/}:
+ *
+ * <pre>
+ *   config/FILE                        a file or a single property, with its {@link ConfigMarker}s
+ *   config.history/versions/NUMBER     a {@link ConfigVersion}
+ *   config.history/contents/HASH       a content that versions refer to
+ *   config.status/APPLICATION/ID       a {@link ConfigReport}, while somebody asks for it
+ * </pre>
+ *
+ * @param prefix empty, or ends with a slash
+ */
+public record ConfigFolder(String prefix) {
+    public static final ConfigFolder DEFAULT = new ConfigFolder("config/");
+
+    /** The name of the files and keys that all applications read. */
+    public static final String SHARED_APPLICATION = "application";
+
+    public ConfigFolder {
+        prefix = prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";
+    }
+
+    private String sibling(String name) {
+        return prefix.substring(0, Math.max(0, prefix.length() - 1)) + "." + name + "/";
+    }
+
+    public String versions() {
+        return sibling("history") + "versions/";
+    }
+
+    String version(long number) {
+        return versions() + String.format(Locale.ROOT, "%010d", number);
+    }
+
+    public String contents() {
+        return sibling("history") + "contents/";
+    }
+
+    public String reports() {
+        return sibling("status");
+    }
+
+    public String reports(String application) {
+        return reports() + application + "/";
+    }
+
+    /** Returns whether a key is a file or a single key of an application, or of one of its profiles. */
+    public boolean belongsTo(String key, String application) {
+        return key.startsWith(prefix + application)
+                && key.substring((prefix + application).length()).matches("([.]|-[^/]*[.])[a-z]+|(,[^/]*)?/.*");
+    }
+
+    /** Returns the question that reaches all who read the configuration of a name. */
+    public ConfigMarker question(String name, String token) {
+        return new ConfigMarker(prefix + name + "/", ConfigMarker.Kind.ASK, token);
+    }
+}

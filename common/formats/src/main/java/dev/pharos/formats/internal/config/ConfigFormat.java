@@ -1,0 +1,279 @@
+package dev.pharos.formats.internal.config;
+
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import dev.pharos.wire.value.Bytes;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+
+/** The formats of files. Of two files with the same name, that of the later format overrides the other. */
+public enum ConfigFormat {
+    JSON(".json"),
+    YAML(".yaml", ".yml"),
+    PROPERTIES(".properties");
+
+    private static final int MAX_DEPTH = 50;
+
+    /** Aliases and long names can make much out of a small file. */
+    private static final long MAX_NAME_CHARS = 8 << 20;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+    private final List<String> extensions;
+
+    ConfigFormat(String... extensions) {
+        this.extensions = List.of(extensions);
+    }
+
+    /** Returns the extensions of all formats; a later one overrides an earlier one. */
+    public static Stream<String> extensions() {
+        return Stream.of(values()).flatMap(format -> format.extensions.stream());
+    }
+
+    public static Optional<ConfigFormat> of(String key) {
+        return Stream.of(values())
+                .filter(format -> format.extensions.stream().anyMatch(key::endsWith))
+                .findFirst();
+    }
+
+    /** Checks a file that is to be published. One of an unknown format may have any content. */
+    public static void check(String key, Bytes content) {
+        if (ConfigMarker.parse(key).isPresent() || key.endsWith("/")) {
+            throw new InvalidConfigException(key, "this name is reserved", null);
+        }
+        if (content.length() > ConfigState.MAX_FILE_BYTES) {
+            throw new InvalidConfigException(key, "a file may have 1 MiB at most", null);
+        }
+        of(key).ifPresent(format -> format.parse(key, content));
+    }
+
+    /** Returns a content as text, without a byte order mark. */
+    public static String text(String key, Bytes content) {
+        try {
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(content.toByteArray()))
+                    .toString();
+            return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        } catch (CharacterCodingException otherEncoding) {
+            throw new InvalidConfigException(key, "it is not in UTF-8", otherEncoding);
+        }
+    }
+
+    /**
+     * Returns the properties of each document in a file, with names such as {@code db.hosts[0]}.
+     *
+     * @throws InvalidConfigException if it is malformed; the reason has the place, but no value, which may be secret
+     */
+    public List<Map<String, String>> parse(String key, Bytes content) {
+        String text = text(key, content);
+        try {
+            return switch (this) {
+                case JSON -> List.of(new Flattener().json(text));
+                case YAML -> new Flattener().yaml(text);
+                case PROPERTIES -> properties(text);
+            };
+        } catch (MarkedYamlEngineException malformed) {
+            throw new InvalidConfigException(key, place(malformed.getProblemMark()) + malformed.getProblem(), null);
+        } catch (YamlEngineException | IOException | IllegalArgumentException malformed) {
+            // Gson's advice is for programmers.
+            throw new InvalidConfigException(
+                    key,
+                    String.valueOf(malformed.getMessage())
+                            .replaceFirst("^Use JsonReader.* to accept ", "")
+                            .replaceFirst("(?s)\nSee http.*", ""),
+                    null);
+        }
+    }
+
+    private static String place(Optional<Mark> mark) {
+        return mark.map(at -> "line " + (at.getLine() + 1) + ", column " + (at.getColumn() + 1) + ": ")
+                .orElse("");
+    }
+
+    private static List<Map<String, String>> properties(String text) throws IOException {
+        List<Map<String, String>> documents = new ArrayList<>();
+        for (String part : text.split("(?m)^[#!]---\\r?$", -1)) {
+            Properties parsed = new Properties();
+            parsed.load(new StringReader(part));
+            Map<String, String> document = new LinkedHashMap<>();
+            parsed.forEach((name, value) -> document.put((String) name, (String) value));
+            documents.add(document);
+        }
+        return documents;
+    }
+
+    /** Turns the trees of one file into names and values. */
+    private static final class Flattener {
+        private Map<String, String> document = new LinkedHashMap<>();
+        private long nameChars;
+
+        private void enter(String name, int depth) {
+            nameChars += name.length() + 16;
+            if (depth > MAX_DEPTH || nameChars > MAX_NAME_CHARS) {
+                throw new IllegalArgumentException("it is nested too deeply, or has too many properties");
+            }
+        }
+
+        private static String child(String parent, String name) {
+            return parent.isEmpty() || name.startsWith("[") ? parent + name : parent + "." + name;
+        }
+
+        Map<String, String> json(String text) throws IOException {
+            JsonReader reader = new JsonReader(new StringReader(text));
+            reader.setStrictness(Strictness.STRICT);
+            if (reader.peek() != JsonToken.BEGIN_OBJECT) {
+                throw new IllegalArgumentException("it must be an object, in { and }");
+            }
+            json(reader, "", 0);
+            if (reader.peek() != JsonToken.END_DOCUMENT) {
+                throw new IllegalArgumentException("there is more after its end");
+            }
+            return document;
+        }
+
+        private void json(JsonReader reader, String name, int depth) throws IOException {
+            enter(name, depth);
+            JsonToken token = reader.peek();
+            if (token == JsonToken.BEGIN_OBJECT) {
+                Set<String> fields = new HashSet<>();
+                for (reader.beginObject(); reader.hasNext(); ) {
+                    String field = reader.nextName();
+                    if (!fields.add(field)) {
+                        throw new IllegalArgumentException(child(name, field) + " occurs twice");
+                    }
+                    json(reader, child(name, field), depth + 1);
+                }
+                reader.endObject();
+            } else if (token == JsonToken.BEGIN_ARRAY) {
+                reader.beginArray();
+                if (!reader.hasNext()) {
+                    document.put(name, "");
+                }
+                for (int index = 0; reader.hasNext(); index++) {
+                    json(reader, name + "[" + index + "]", depth + 1);
+                }
+                reader.endArray();
+            } else if (token == JsonToken.NULL) {
+                reader.nextNull();
+                document.put(name, "");
+            } else {
+                document.put(
+                        name, token == JsonToken.BOOLEAN ? String.valueOf(reader.nextBoolean()) : reader.nextString());
+            }
+        }
+
+        List<Map<String, String>> yaml(String text) {
+            LoadSettings settings = LoadSettings.builder()
+                    .setMaxAliasesForCollections(Integer.MAX_VALUE)
+                    .build();
+            // The composer would overflow the stack.
+            int depth = 0;
+            for (Event event : new Parse(settings).parseString(text)) {
+                depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
+                enter("", depth);
+            }
+            List<Map<String, String>> documents = new ArrayList<>();
+            for (Node root : new Compose(settings).composeAllFromString(text)) {
+                document = new LinkedHashMap<>();
+                if (root instanceof MappingNode) {
+                    yaml(root, "", 0);
+                } else if (!root.getTag().equals(Tag.NULL)) {
+                    throw malformed(root, "expected lines such as \"name: value\"");
+                }
+                documents.add(document);
+            }
+            return documents;
+        }
+
+        private void yaml(Node node, String name, int depth) {
+            enter(name, depth);
+            if (node.getTag().getValue().startsWith("!") && !node.getTag().equals(Tag.ENV_TAG)) {
+                throw malformed(node, "a value that begins with ! must be in quotes");
+            }
+            if (node instanceof ScalarNode scalar) {
+                document.put(name, scalar.getTag().equals(Tag.NULL) ? "" : scalar.getValue());
+            } else if (node instanceof SequenceNode list) {
+                if (list.getValue().isEmpty()) {
+                    document.put(name, "");
+                }
+                for (int index = 0; index < list.getValue().size(); index++) {
+                    yaml(list.getValue().get(index), name + "[" + index + "]", depth + 1);
+                }
+            } else if (node instanceof MappingNode map) {
+                mapping(map, name, depth, new HashSet<>());
+            }
+        }
+
+        /** A mapping's own fields override those that it merges with {@code <<}. */
+        private void mapping(MappingNode map, String name, int depth, Set<String> overridden) {
+            enter(name, depth);
+            Set<String> own = new HashSet<>();
+            List<Node> merged = new ArrayList<>();
+            for (NodeTuple pair : map.getValue()) {
+                String field = fieldOf(pair.getKeyNode());
+                enter(field, depth);
+                if (field.equals("<<")) {
+                    merged.addAll(
+                            pair.getValueNode() instanceof SequenceNode list
+                                    ? list.getValue()
+                                    : List.of(pair.getValueNode()));
+                } else if (!own.add(field)) {
+                    throw malformed(pair.getKeyNode(), child(name, field) + " occurs twice");
+                } else if (overridden.add(field)) {
+                    yaml(pair.getValueNode(), child(name, field), depth + 1);
+                }
+            }
+            for (Node other : merged) {
+                if (!(other instanceof MappingNode fields)) {
+                    throw malformed(other, "<< needs a mapping");
+                }
+                mapping(fields, name, depth + 1, overridden);
+            }
+        }
+
+        /** Spring's users write {@code [/a/**]: value} for names with special characters. */
+        private static String fieldOf(Node key) {
+            if (key instanceof SequenceNode list
+                    && list.getValue().size() == 1
+                    && list.getValue().get(0) instanceof ScalarNode only) {
+                return "[" + only.getValue() + "]";
+            }
+            if (key instanceof ScalarNode scalar) {
+                return scalar.getValue();
+            }
+            throw malformed(key, "a name must be plain text");
+        }
+
+        private static IllegalArgumentException malformed(Node node, String reason) {
+            return new IllegalArgumentException(place(node.getStartMark()) + reason);
+        }
+    }
+}

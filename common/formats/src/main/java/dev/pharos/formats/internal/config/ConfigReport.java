@@ -1,0 +1,101 @@
+package dev.pharos.formats.internal.config;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.pharos.wire.value.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What an instance answers to questions. Whoever reads one must treat its texts as untrusted.
+ *
+ * @param instance a name for people, such as HOST:PORT
+ * @param questions the keys of the questions that it answers
+ * @param illness why it isn't healthy; empty if it is
+ * @param remark what else its operator should know, or empty
+ */
+public record ConfigReport(String instance, List<String> questions, State state, String illness, String remark) {
+    private static final int MAX_TEXT_CHARS = 1000;
+
+    /**
+     * The configuration that an instance runs.
+     *
+     * @param revision the last one at which that was the cluster's
+     * @param newestKey its key that was changed last, or empty
+     * @param trial the token of a change that it has tried before the others, or empty
+     * @param refusal why it doesn't run the newest one, or that of the trial; or empty
+     */
+    public record State(long revision, String newestKey, String newestHash, String trial, String refusal) {}
+
+    public boolean answers(ConfigMarker question) {
+        return questions.contains(question.key());
+    }
+
+    /** Returns "refused", "unhealthy", "canary" or "current". */
+    public String summary() {
+        if (!state.refusal.isEmpty()) {
+            return "refused";
+        }
+        if (!illness.isEmpty()) {
+            return "unhealthy";
+        }
+        return state.trial.isEmpty() ? "current" : "canary";
+    }
+
+    /** Returns the refusal, the illness and the remark in one line. */
+    public String details() {
+        return Stream.of(state.refusal, illness, remark)
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    public Bytes encode() {
+        JsonArray keys = new JsonArray();
+        questions.forEach(keys::add);
+        JsonObject json = new JsonObject();
+        json.addProperty("instance", instance);
+        json.add("questions", keys);
+        json.addProperty("revision", state.revision);
+        json.addProperty("newestKey", state.newestKey);
+        json.addProperty("newestHash", state.newestHash);
+        json.addProperty("trial", state.trial);
+        json.addProperty("refusal", shorten(state.refusal));
+        json.addProperty("illness", shorten(illness));
+        json.addProperty("remark", shorten(remark));
+        return Bytes.fromUtf8(json.toString());
+    }
+
+    /** Returns nothing if the value is malformed. */
+    public static Optional<ConfigReport> parse(Bytes value) {
+        try {
+            JsonObject json = JsonParser.parseString(value.toUtf8()).getAsJsonObject();
+            return Optional.of(new ConfigReport(
+                    text(json, "instance"),
+                    json.getAsJsonArray("questions").asList().stream()
+                            .map(JsonElement::getAsString)
+                            .toList(),
+                    new State(
+                            json.get("revision").getAsLong(),
+                            json.get("newestKey").getAsString(),
+                            text(json, "newestHash"),
+                            text(json, "trial"),
+                            text(json, "refusal")),
+                    text(json, "illness"),
+                    text(json, "remark")));
+        } catch (RuntimeException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private static String text(JsonObject json, String field) {
+        return shorten(json.get(field).getAsString());
+    }
+
+    private static String shorten(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_TEXT_CHARS)).replaceAll("\\s+", " ");
+    }
+}

@@ -1,0 +1,137 @@
+package dev.pharos.formats.registry;
+
+import dev.pharos.wire.Internal;
+import dev.pharos.wire.value.Bytes;
+import java.util.Optional;
+
+/**
+ * The keys of services in the registry, readable with any etcd client:
+ *
+ * <pre>
+ *   FOLDER/SERVICE/instances/ID      what an instance registered; attached to its lease
+ *   FOLDER/SERVICE/overrides/ID      an operator's override of it; permanent, or attached to a lease of its own
+ *   FOLDER/SERVICE/settings          settings of the whole service
+ *   FOLDER.followers/SERVICE/ID      the acknowledgement of a consumer, or of a member for its consumers; leased
+ * </pre>
+ *
+ * Acknowledgements have a prefix of their own: consumers write them whenever instances drain, and would otherwise all
+ * receive each other's.
+ *
+ * @param folder the first part of all keys, without a slash at the end
+ */
+public record DiscoveryKeys(String folder) {
+    private static final DiscoveryKeys DEFAULT = new DiscoveryKeys("discovery");
+
+    private static final String FENCES = ".fence/";
+    private static final String SETTINGS = "settings";
+
+    /** The default settings. */
+    public static DiscoveryKeys defaults() {
+        return DEFAULT;
+    }
+
+    /** What a key contains. */
+    public enum KeyType {
+        INSTANCE("instances"),
+        OVERRIDE("overrides"),
+        SETTINGS(DiscoveryKeys.SETTINGS);
+
+        private final String segment;
+
+        KeyType(String segment) {
+            this.segment = segment;
+        }
+    }
+
+    /**
+     * A parsed key.
+     *
+     * @param id empty for settings
+     */
+    public record ParsedKey(String service, KeyType keyType, String id) {}
+
+    public DiscoveryKeys {
+        if (folder.isEmpty() || folder.endsWith("/")) {
+            throw new IllegalArgumentException("the folder must not be empty or end with a slash: \"" + folder + "\"");
+        }
+    }
+
+    /** Returns the prefix of all keys. */
+    public String rootPrefix() {
+        return folder + "/";
+    }
+
+    /** Returns the prefix of all keys of a service. */
+    public String servicePrefix(String name) {
+        requireName("service", name);
+        return rootPrefix() + name + "/";
+    }
+
+    /** Returns the prefix of a service's keys of one type. */
+    public String typePrefix(String service, KeyType keyType) {
+        return servicePrefix(service) + keyType.segment + "/";
+    }
+
+    /** Returns the key of an instance or its override. */
+    public String key(String service, KeyType keyType, String id) {
+        requireName("instance", id);
+        return typePrefix(service, keyType) + id;
+    }
+
+    /**
+     * Returns where a user who may write only a prefix of instances or of acknowledgements stores its fence keys.
+     *
+     * @hidden
+     */
+    @Internal
+    public static String fencePrefix(String grantedPrefix) {
+        return grantedPrefix + FENCES;
+    }
+
+    /**
+     * Returns whether a key among instances or acknowledgements is a fence key. Their IDs have no slash.
+     *
+     * @hidden
+     */
+    @Internal
+    public static boolean isFenceKey(String grantedPrefix, Bytes key) {
+        return key.startsWith(Bytes.fromUtf8(fencePrefix(grantedPrefix)));
+    }
+
+    /** Returns the key of a service's settings. */
+    public String settingsKey(String service) {
+        return servicePrefix(service) + SETTINGS;
+    }
+
+    /** Returns the prefix of the acknowledgements of a service's consumers. */
+    public String consumerAckPrefix(String service) {
+        requireName("service", service);
+        return folder + ".followers/" + service + "/";
+    }
+
+    /** Parses a key; empty if it isn't one of these. */
+    public Optional<ParsedKey> parse(Bytes key) {
+        String text = key.toUtf8();
+        if (!text.startsWith(rootPrefix())) {
+            return Optional.empty();
+        }
+        String[] parts = text.substring(rootPrefix().length()).split("/", -1);
+        if (parts[0].isEmpty() || parts[parts.length - 1].isEmpty()) {
+            return Optional.empty();
+        }
+        for (KeyType keyType : KeyType.values()) {
+            if (parts.length == (keyType == KeyType.SETTINGS ? 2 : 3) && parts[1].equals(keyType.segment)) {
+                return Optional.of(new ParsedKey(parts[0], keyType, keyType == KeyType.SETTINGS ? "" : parts[2]));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** @throws IllegalArgumentException if the name is empty or has a slash */
+    static void requireName(String what, String name) {
+        if (name.isEmpty() || name.indexOf('/') >= 0) {
+            throw new IllegalArgumentException(
+                    "the name of a " + what + " must not be empty or contain a slash: \"" + name + "\"");
+        }
+    }
+}

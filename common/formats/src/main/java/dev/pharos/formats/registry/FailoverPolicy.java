@@ -1,0 +1,189 @@
+package dev.pharos.formats.registry;
+
+import dev.pharos.wire.Internal;
+import dev.pharos.wire.internal.GoDuration;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/**
+ * What the settings of a service say about sites, and the one function that divides its calls among them. Invalid
+ * settings count as missing. Immutable.
+ *
+ * @param isExported whether other sites may copy the service
+ * @param order the sites that get calls, the preferred one first; has {@link SiteShare#LOCAL}
+ * @param minInstances how many available instances this site needs to keep all its calls; 0 if that isn't set
+ * @param isDrained whether this site gets calls only if no other one can take them
+ * @param returnTime how long a site takes to get all its calls back
+ */
+public record FailoverPolicy(
+        boolean isExported, List<String> order, int minInstances, boolean isDrained, Duration returnTime) {
+    /** The setting that {@code pharos sites drain} writes. */
+    public static final String DRAINED = "site-drained";
+
+    /** Preferred instances get at most this multiple of their usual calls, as in Envoy. */
+    public static final double MAX_LOAD_FACTOR = 1.4;
+
+    private static final Duration DEFAULT_RETURN_TIME = Duration.ofSeconds(30);
+    private static final int MAX_SITES = 8;
+
+    private record Rule(String description, Predicate<String> test) {}
+
+    private static final Rule SWITCH = new Rule("true or false", Set.of("true", "false")::contains);
+    private static final Map<String, Rule> RULES = Map.of(
+            "export",
+            SWITCH,
+            DRAINED,
+            SWITCH,
+            "home",
+            new Rule("the name of a site, such as eu-1", SiteKeys::isName),
+            "failover",
+            new Rule("up to " + MAX_SITES + " names of sites, such as eu-1,us-1", FailoverPolicy::isSiteList),
+            "min-instances",
+            new Rule("a number from 1", text -> text.matches("[1-9]\\d{0,6}")),
+            "return-time",
+            new Rule("a time such as 0s, 30s or 5m", text -> text.matches("\\d{1,4}[smh]")));
+
+    private static boolean isSiteList(String text) {
+        List<String> names = List.of(text.split(",", MAX_SITES + 1));
+        return names.size() <= MAX_SITES && names.stream().allMatch(SiteKeys::isName);
+    }
+
+    /** Says why a setting is invalid; empty if it is valid, or not about sites. */
+    public static Optional<String> findFlaw(String name, String value) {
+        return Optional.ofNullable(RULES.get(name))
+                .filter(rule -> !rule.test().test(value))
+                .map(rule -> name + " must be " + rule.description() + ": " + value);
+    }
+
+    public static FailoverPolicy of(ServiceSettings settings) {
+        Function<String, Optional<String>> valid =
+                name -> settings.get(name).filter(value -> findFlaw(name, value).isEmpty());
+        Set<String> order = new LinkedHashSet<>();
+        valid.apply("home").ifPresent(order::add);
+        order.add(SiteShare.LOCAL);
+        valid.apply("failover").ifPresent(names -> order.addAll(List.of(names.split(",", -1))));
+        return new FailoverPolicy(
+                valid.apply("export").map(Boolean::parseBoolean).orElse(false),
+                List.copyOf(order),
+                valid.apply("min-instances").map(Integer::parseInt).orElse(0),
+                valid.apply(DRAINED).map(Boolean::parseBoolean).orElse(false),
+                valid.apply("return-time").map(GoDuration::parse).orElse(DEFAULT_RETURN_TIME));
+    }
+
+    /** Returns whether calls may go to other sites. */
+    public boolean usesOtherSites() {
+        return order.size() > 1;
+    }
+
+    /**
+     * A service in one site.
+     *
+     * @param policy from the service's settings in that site
+     * @param held the ids of the instances that the registry has lost, and that a caller still keeps
+     * @hidden
+     */
+    @Internal
+    public record Site(
+            String name,
+            Optional<SiteLink> link,
+            FailoverPolicy policy,
+            Collection<ServiceInstance> instances,
+            Set<String> held) {
+        private Stream<ServiceInstance> available() {
+            return instances.stream().filter(one -> one.isAvailable() && !held.contains(one.id()));
+        }
+
+        /** Returns the part of all calls that its registered instances can take, from 0 to 1. */
+        private double capacity() {
+            double present =
+                    available().mapToDouble(one -> one.status().weightFactor()).sum();
+            double needed = policy.minInstances() > 0
+                    ? policy.minInstances()
+                    : instances.stream()
+                                    .filter(one -> one.isAvailable() || one.status() == InstanceStatus.FAILING)
+                                    .count()
+                            / MAX_LOAD_FACTOR;
+            return present == 0 ? 0 : Math.min(1, present / needed);
+        }
+
+        private boolean isStale() {
+            return link.filter(known -> known.state() != SiteLink.State.CURRENT).isPresent();
+        }
+
+        /** Returns its capacity, or 0 if the other sites come first. */
+        public double preferredCapacity() {
+            return policy.isDrained() || isStale() ? 0 : capacity();
+        }
+    }
+
+    /**
+     * Where the calls go.
+     *
+     * @param shares in the order of the sites. They add up to 1, unless no site has an instance that takes calls
+     * @param isCovered whether the registered instances can take all calls, so that held ones aren't needed
+     * @hidden
+     */
+    @Internal
+    public record Division(List<SiteShare> shares, boolean isCovered) {}
+
+    /**
+     * Divides the calls. Each site in turn takes as many of the remaining ones as it has capacity for. If the capacity
+     * of all is too small, all are overloaded alike. If they have none, the last resorts are, in this order: drained
+     * sites, sites with a broken link, which may be gone, and held instances.
+     *
+     * @param regained for each site, how much of its {@link Site#preferredCapacity} is to be used yet
+     * @hidden
+     */
+    @Internal
+    public static Division divide(List<Site> sites, ToDoubleFunction<Site> regained) {
+        double[] shares = new double[sites.size()];
+        fill(shares, sites, regained);
+        double total = fill(shares, sites, Site::preferredCapacity);
+        if (total == 0) {
+            total = fill(shares, sites, site -> site.isStale() ? 0 : site.capacity());
+        }
+        if (total == 0) {
+            total = fill(shares, sites, Site::capacity);
+        }
+        boolean isCovered = total > 0.999;
+        if (total == 0) {
+            total = fill(
+                    shares, sites, site -> site.instances().stream().anyMatch(ServiceInstance::isAvailable) ? 1 : 0);
+        }
+        List<SiteShare> result = new ArrayList<>();
+        for (int i = 0; i < shares.length; i++) {
+            Site site = sites.get(i);
+            result.add(new SiteShare(
+                    site.name(),
+                    total == 0 ? 0 : shares[i] / total,
+                    site.preferredCapacity(),
+                    (int) site.available().count(),
+                    site.policy().isDrained(),
+                    site.policy().isExported(),
+                    site.link()));
+        }
+        return new Division(List.copyOf(result), isCovered);
+    }
+
+    /** Raises the shares in their order, each up to its limit, until they add up to 1. Returns their sum. */
+    private static double fill(double[] shares, List<Site> sites, ToDoubleFunction<Site> limit) {
+        double total = Arrays.stream(shares).sum();
+        for (int i = 0; i < shares.length && total < 0.999; i++) {
+            double more = Math.max(0, Math.min(1 - total, limit.applyAsDouble(sites.get(i)) - shares[i]));
+            shares[i] += more;
+            total += more;
+        }
+        return total;
+    }
+}

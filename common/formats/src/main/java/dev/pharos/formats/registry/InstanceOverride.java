@@ -1,0 +1,41 @@
+package dev.pharos.formats.registry;
+
+import java.util.Optional;
+
+/**
+ * An operator's override of an instance's status, weight or both. It has its own key, so that it outlives
+ * registrations, and takes precedence over what the instance registered.
+ *
+ * @param reason why, for people
+ */
+public record InstanceOverride(Optional<InstanceStatus> status, Optional<Integer> weight, String reason) {
+    public InstanceOverride {
+        if (status.isEmpty() && weight.isEmpty()) {
+            throw new IllegalArgumentException("an override must set a status or a weight");
+        }
+        if (weight.filter(number -> number < 0 || number > ServiceInstance.MAX_WEIGHT)
+                .isPresent()) {
+            throw new IllegalArgumentException(
+                    "a weight must be from 0 to " + ServiceInstance.MAX_WEIGHT + ": " + weight.get());
+        }
+    }
+
+    public static InstanceOverride status(InstanceStatus status, String reason) {
+        return new InstanceOverride(Optional.of(status), Optional.empty(), reason);
+    }
+
+    public static InstanceOverride weight(int weight, String reason) {
+        return new InstanceOverride(Optional.empty(), Optional.of(weight), reason);
+    }
+
+    /** Fills in the values that this override doesn't set from an earlier one. */
+    public InstanceOverride withDefaultsFrom(InstanceOverride before) {
+        return new InstanceOverride(
+                status.or(before::status), weight.or(before::weight), reason.isEmpty() ? before.reason() : reason);
+    }
+
+    public ServiceInstance applyTo(ServiceInstance instance) {
+        ServiceInstance changed = status.map(instance::withStatus).orElse(instance);
+        return weight.map(changed::withWeight).orElse(changed);
+    }
+}

@@ -1,0 +1,161 @@
+package dev.pharos.formats.registry;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An instance of a service. Immutable.
+ *
+ * @param id unique among the instances of the service
+ * @param host the name or address at which clients reach it
+ * @param ports by name, such as {@code http} or {@code grpc}; the first one is the main port
+ * @param weight its share of the calls relative to the others; {@value #DEFAULT_WEIGHT} by default
+ * @param registeredAt when it was registered, by the clock of its machine
+ */
+public record ServiceInstance(
+        String service,
+        String id,
+        String host,
+        Map<String, Integer> ports,
+        InstanceAttributes attributes,
+        int weight,
+        InstanceStatus status,
+        Instant registeredAt) {
+    public static final int DEFAULT_WEIGHT = 100;
+
+    static final int MAX_WEIGHT = 1_000_000;
+
+    private static final int MAX_PORT = 65_535;
+    private static final Pattern ADDRESS = Pattern.compile("(?:([\\w.-]+)|\\[([\\p{XDigit}:.]+)])(?::(\\d{1,5}))?");
+
+    /**
+     * Validates the values.
+     *
+     * @throws IllegalArgumentException if a name, port or weight is invalid
+     */
+    public ServiceInstance {
+        DiscoveryKeys.requireName("service", service);
+        DiscoveryKeys.requireName("instance", id);
+        require(!host.isBlank(), "an instance needs a host");
+        require(weight >= 0 && weight <= MAX_WEIGHT, "a weight must be from 0 to " + MAX_WEIGHT + ": " + weight);
+        ports.forEach((name, port) -> require(
+                port > 0 && port <= MAX_PORT, "a port must be from 1 to " + MAX_PORT + ": " + name + " " + port));
+        ports = ports.size() < 2 ? Map.copyOf(ports) : Collections.unmodifiableMap(new LinkedHashMap<>(ports));
+    }
+
+    private static void require(boolean holds, String message) {
+        if (!holds) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+
+    /**
+     * Returns the main port.
+     *
+     * @throws IllegalStateException if it has none
+     */
+    public int port() {
+        return ports.values().stream()
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(service + "/" + id + " has no port"));
+    }
+
+    /**
+     * Returns the port with this name.
+     *
+     * @throws IllegalArgumentException if it has none
+     */
+    public int port(String name) {
+        Integer port = ports.get(name);
+        if (port == null) {
+            throw new IllegalArgumentException(
+                    service + "/" + id + " has no port " + name + ", only " + ports.keySet());
+        }
+        return port;
+    }
+
+    /** Returns {@code host:port} with the main port. */
+    public String address() {
+        return address(port());
+    }
+
+    /** Returns {@code host:port} with the port of this name. */
+    public String address(String name) {
+        return address(port(name));
+    }
+
+    private String address(int port) {
+        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    /** Whether it gets new calls: its status and weight allow them, and it has a port. */
+    public boolean isAvailable() {
+        return weight > 0 && status.isAvailable() && !ports.isEmpty();
+    }
+
+    /** Returns its weight, lowered by the factor of its status. */
+    public double effectiveWeight() {
+        return weight * status.weightFactor();
+    }
+
+    /** Returns why it gets no calls, in a few words; empty if it is available. */
+    public String unavailableReason() {
+        if (isAvailable()) {
+            return "";
+        }
+        if (ports.isEmpty()) {
+            return "without a port";
+        }
+        return status.isAvailable() ? "with weight 0" : status.text();
+    }
+
+    /** Returns the site that it was imported from; {@link SiteShare#LOCAL} if it is in the caller's own. */
+    public String site() {
+        return attributes.metadata().getOrDefault(InstanceAttributes.SITE, SiteShare.LOCAL);
+    }
+
+    /**
+     * Returns this instance of a site as callers elsewhere see it: at its {@link InstanceAttributes#WAN_ADDRESS}, if it
+     * has one. A port in that address replaces the main port.
+     *
+     * @throws IllegalArgumentException if that address is malformed
+     */
+    public ServiceInstance importedFrom(String site) {
+        ServiceInstance imported = withAttributes(attributes.with(InstanceAttributes.SITE, site));
+        String address = attributes.metadata().get(InstanceAttributes.WAN_ADDRESS);
+        if (address == null) {
+            return imported;
+        }
+        Matcher parts = ADDRESS.matcher(address);
+        require(parts.matches(), InstanceAttributes.WAN_ADDRESS + " must be HOST, HOST:PORT or [IPV6]:PORT");
+        Map<String, Integer> wanPorts = new LinkedHashMap<>(ports);
+        if (parts.group(3) != null && !ports.isEmpty()) {
+            wanPorts.put(ports.keySet().iterator().next(), Integer.parseInt(parts.group(3)));
+        }
+        return imported.withAddress(parts.group(1) != null ? parts.group(1) : parts.group(2), wanPorts);
+    }
+
+    public ServiceInstance withId(String other) {
+        return new ServiceInstance(service, other, host, ports, attributes, weight, status, registeredAt);
+    }
+
+    public ServiceInstance withAddress(String otherHost, Map<String, Integer> otherPorts) {
+        return new ServiceInstance(service, id, otherHost, otherPorts, attributes, weight, status, registeredAt);
+    }
+
+    public ServiceInstance withStatus(InstanceStatus other) {
+        return new ServiceInstance(service, id, host, ports, attributes, weight, other, registeredAt);
+    }
+
+    public ServiceInstance withWeight(int other) {
+        return new ServiceInstance(service, id, host, ports, attributes, other, status, registeredAt);
+    }
+
+    public ServiceInstance withAttributes(InstanceAttributes other) {
+        return new ServiceInstance(service, id, host, ports, other, weight, status, registeredAt);
+    }
+}

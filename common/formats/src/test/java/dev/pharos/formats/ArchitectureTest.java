@@ -1,0 +1,17 @@
+package dev.pharos.formats;
+
+import dev.pharos.testkit.architecture.ArchitectureRules;
+import dev.pharos.testkit.architecture.PackageMap;
+import org.junit.jupiter.api.Test;
+
+final class ArchitectureTest {
+    private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.formats")
+            .allow("internal.config")
+            .allow("internal")
+            .allow("registry");
+
+    @Test
+    void the_module_follows_the_architecture_rules() {
+        ArchitectureRules.of(PACKAGES).publicApi().check();
+    }
+}

@@ -1,0 +1,333 @@
+package dev.pharos.runtime.budget;
+
+import dev.pharos.wire.internal.ExponentialBackoff;
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Tenant;
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.InternalMetadata;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A gRPC call whose memory is charged to its tenant: the call itself, its current request, and the responses of a
+ * stream that the client hasn't read. A stream isn't ready while its tenant has too many of those. Thread-safe.
+ */
+public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    /** The objects of an open call, with a short request. */
+    private static final int CALL_BYTES = 2560;
+
+    private static final int INCLUDED_REQUEST_BYTES = 512;
+
+    /** A Raft node takes this many proposals at a time. With any heap, no tenant gets a call for each of them. */
+    private static final int MAX_UNARY_CALLS = 50_000;
+
+    /** A stream is ready until it has this much to send, as with gRPC's own threshold. */
+    private static final int WINDOW_BYTES = 32 * 1024;
+
+    /** The buffer and the objects of a response that waits to be sent. */
+    private static final int RESPONSE_OVERHEAD_BYTES = 1024;
+
+    /** How long a stream must have waited before it can be reset, in checks, most of which are a second apart. */
+    private static final int STALLED_CHECKS = 36;
+
+    private static final Context.Key<Account> ACCOUNT = Context.key("account");
+
+    /**
+     * The memory of all calls of a server.
+     *
+     * @param calls heap memory for open calls and what they hold
+     * @param unsent native memory for the responses of streams
+     * @param responseBytes returns the length of a response
+     */
+    public record Budgets(FairBudget calls, FairBudget unsent, ToLongFunction<Object> responseBytes) {}
+
+    /**
+     * What carries a call.
+     *
+     * @param connection the same object for all calls of a connection
+     * @param loop the event loop of the connection
+     * @param reset ends the call and drops its unsent responses, on the loop; null for a call inside the process
+     */
+    public record Transport(
+            Object connection,
+            ScheduledExecutorService loop,
+            @Nullable Runnable reset) {}
+
+    /** Unary calls count as another connection, so that they go on when the streams of a proxy fill its share. */
+    private record UnaryCalls(Object connection) {}
+
+    private final Budgets budgets;
+    private final Transport transport;
+    private final Account memory;
+
+    /** Null for a call with one response. */
+    private final @Nullable ResponseStream stream;
+
+    /** Guarded by {@code this}, like all mutable fields. */
+    private long requestBytes;
+
+    /** The transport and the {@link #retain retainers}. */
+    private int references = 1;
+
+    private boolean isClosed;
+
+    public ChargedCall(ServerCall<Q, A> call, Tenant tenant, Budgets budgets, Transport transport) {
+        super(call);
+        this.budgets = budgets;
+        this.transport = transport;
+        boolean isUnary = call.getMethodDescriptor().getType().serverSendsOneMessage();
+
+        this.memory =
+                budgets.calls().open(tenant, isUnary ? new UnaryCalls(transport.connection()) : transport.connection());
+        this.stream = isUnary ? null : new ResponseStream();
+    }
+
+    /**
+     * Lets the call be evicted when its process is short of memory. Call it before {@link #tryAdmit}.
+     *
+     * @param end closes the call with a status. If responses may be waiting for the client, its stream is reset instead
+     */
+    public void evictableBy(Runnable end) {
+        Runnable evict = () -> {
+            Runnable reset = transport.reset();
+            (reset != null && (stream != null || isClosed()) ? reset : end).run();
+        };
+        memory.evictableBy(() -> {
+            if (!transport.loop().isShutdown()) {
+                transport.loop().execute(evict);
+            }
+        });
+    }
+
+    /** Returns the account of the call that this thread handles, for what a service keeps until the call ends. */
+    public static Account currentAccount() {
+        return Objects.requireNonNullElseGet(ACCOUNT.get(), FairBudget::unlimited);
+    }
+
+    /** Returns a context in which this call's account is the current one. */
+    public Context addTo(Context context) {
+        return context.withValue(ACCOUNT, memory);
+    }
+
+    public Account account() {
+        return memory;
+    }
+
+    /** Charges for the open call. If the tenant has no room for it, the caller must close the call. */
+    public boolean tryAdmit(Metadata headers) {
+        long bytes = Math.max(CALL_BYTES, stream == null ? budgets.calls().capacityBytes() / MAX_UNARY_CALLS : 0)
+                + Objects.requireNonNullElse(getAuthority(), "").length();
+        for (byte[] part : InternalMetadata.serialize(headers)) {
+            bytes += 2L * part.length + 16;
+        }
+        return memory.tryCharge(bytes);
+    }
+
+    /**
+     * Charges for a request in place of the previous one. Short requests are never refused, so that a tenant without
+     * room can still renew its leases.
+     *
+     * @param heapBytes what the parsed request takes
+     */
+    public synchronized boolean tryHoldRequest(long heapBytes) {
+        long growth = Math.max(0, heapBytes - INCLUDED_REQUEST_BYTES) - requestBytes;
+        if (growth < 0) {
+            memory.release(-growth);
+        } else if (growth > 0 && !memory.tryCharge(growth)) {
+            return false;
+        }
+        requestBytes += growth;
+        return true;
+    }
+
+    /** Charges another tenant from now on. */
+    public void moveTo(Tenant tenant) {
+        memory.moveTo(tenant);
+        if (stream != null) {
+            stream.unsent.moveTo(tenant);
+        }
+    }
+
+    /** Keeps the charges until {@link #release}, for work that goes on when the client cancels the call. */
+    public synchronized void retain() {
+        references++;
+    }
+
+    public synchronized void release() {
+        if (--references == 0) {
+            memory.close();
+        }
+    }
+
+    /** Returns the listener that gRPC must get in place of the service's, so that the charges end with the call. */
+    public Listener<Q> listen(Listener<Q> service) {
+        if (stream != null) {
+            stream.start(service);
+        }
+        return new SimpleForwardingServerCallListener<>(service) {
+            @Override
+            public void onReady() {
+                if (stream == null || stream.hasBecomeReady()) {
+                    super.onReady();
+                }
+            }
+
+            @Override
+            public void onCancel() {
+                onEnd();
+                super.onCancel();
+            }
+
+            @Override
+            public void onComplete() {
+                onEnd();
+                super.onComplete();
+            }
+        };
+    }
+
+    private synchronized void onEnd() {
+        isClosed = true;
+        release();
+        if (stream != null) {
+            stream.end();
+        }
+    }
+
+    public synchronized boolean isClosed() {
+        return isClosed;
+    }
+
+    @Override
+    public boolean isReady() {
+        return stream == null ? super.isReady() : stream.isReady();
+    }
+
+    @Override
+    public synchronized void sendMessage(A message) {
+        if (stream != null) {
+            stream.add(budgets.responseBytes().applyAsLong(message));
+        }
+        super.sendMessage(message);
+    }
+
+    @Override
+    public synchronized void close(Status status, Metadata trailers) {
+        isClosed = true;
+        super.close(status, trailers);
+    }
+
+    /** Counts the responses since gRPC last had nothing to send, which is all that it tells about its buffers. */
+    private final class ResponseStream {
+        final Account unsent = budgets.unsent().open(memory.tenant(), transport.connection());
+
+        private final ExponentialBackoff backoff = new ExponentialBackoff(Duration.ofMillis(10), Duration.ofSeconds(1));
+        private Listener<Q> service = new Listener<>() {};
+        private @Nullable Future<?> nextCheck;
+        private long unsentBytes;
+        private long chargedBytes;
+        private int stalledChecks;
+        private boolean isAwaited = true;
+        private boolean isEnded;
+
+        ResponseStream() {
+            setOnReadyThreshold(1);
+        }
+
+        void start(Listener<Q> listener) {
+            synchronized (ChargedCall.this) {
+                service = listener;
+            }
+        }
+
+        void add(long bytes) {
+            if (chargedBytes == 0) {
+                stalledChecks = 0;
+            }
+            unsentBytes += bytes;
+            chargedBytes += bytes + RESPONSE_OVERHEAD_BYTES;
+            unsent.charge(bytes + RESPONSE_OVERHEAD_BYTES);
+            if (unsentBytes >= WINDOW_BYTES) {
+                scheduleCheck();
+            }
+        }
+
+        private boolean hasRoom() {
+            boolean isWritable = transport.reset() == null ? delegate().isReady() : unsentBytes < WINDOW_BYTES;
+            return !isClosed && isWritable && !unsent.isOverdrawn();
+        }
+
+        boolean isReady() {
+            synchronized (ChargedCall.this) {
+                boolean hasRoom = hasRoom();
+                if (!hasRoom) {
+                    isAwaited = true;
+                    scheduleCheck();
+                }
+                return hasRoom;
+            }
+        }
+
+        /** Returns whether the service waits for room that is there now. */
+        boolean hasBecomeReady() {
+            synchronized (ChargedCall.this) {
+                if (chargedBytes > 0 && delegate().isReady()) {
+                    unsent.release(chargedBytes);
+                    chargedBytes = 0;
+                    unsentBytes = 0;
+                }
+                if (!isAwaited || !isReady()) {
+                    return false;
+                }
+                isAwaited = false;
+                backoff.reset();
+                return true;
+            }
+        }
+
+        /** Other streams make room without telling this one, so it polls while it waits. */
+        private void scheduleCheck() {
+            if (nextCheck == null && !isEnded && !transport.loop().isShutdown()) {
+                nextCheck = transport
+                        .loop()
+                        .schedule(this::check, backoff.nextDelay().toNanos(), TimeUnit.NANOSECONDS);
+            }
+        }
+
+        /** A client that has stopped reading may do so for ever, unless its tenant needs the memory. */
+        private void check() {
+            Runnable next = null;
+            synchronized (ChargedCall.this) {
+                nextCheck = null;
+                if (hasBecomeReady()) {
+                    next = service::onReady;
+                } else if (chargedBytes > 0) {
+                    next = ++stalledChecks >= STALLED_CHECKS && unsent.isOverdrawn() ? transport.reset() : null;
+                    scheduleCheck();
+                }
+            }
+            if (next != null) {
+                next.run();
+            }
+        }
+
+        void end() {
+            isEnded = true;
+            unsent.close();
+            if (nextCheck != null) {
+                nextCheck.cancel(false);
+            }
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package dev.pharos.runtime.process;
+
+import dev.pharos.runtime.text.ByteText;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads the arguments and the environment as bytes. The JVM decodes them with the encoding of the locale, which loses
+ * invalid bytes. On Linux, {@code /proc} has the original bytes; elsewhere, this class encodes the text of the JVM
+ * again.
+ */
+public final class RawProcessArguments {
+    private static final Charset JVM_CHARSET = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
+
+    /** The encoding for arguments of child processes. Java 17 and older use the default charset. */
+    private static final Charset CHILD_CHARSET =
+            Runtime.version().feature() < 18 ? Charset.defaultCharset() : JVM_CHARSET;
+
+    private RawProcessArguments() {}
+
+    public static List<String> arguments(String... arguments) {
+        List<String> all = readStrings("/proc/self/cmdline");
+        if (all.size() > arguments.length) {
+            return List.copyOf(all.subList(all.size() - arguments.length, all.size()));
+        }
+        return Arrays.stream(arguments)
+                .map(argument -> ByteText.of(argument.getBytes(JVM_CHARSET)))
+                .toList();
+    }
+
+    public static Map<String, String> environment() {
+        Map<String, String> environment = new HashMap<>();
+        System.getenv().forEach((name, value) -> environment.put(name, ByteText.of(value.getBytes(JVM_CHARSET))));
+        for (String part : readStrings("/proc/self/environ")) {
+            int mark = part.indexOf('=');
+            if (mark > 0) {
+                environment.put(part.substring(0, mark), part.substring(mark + 1));
+            }
+        }
+        return environment;
+    }
+
+    private static List<String> readStrings(String file) {
+        List<String> parts = new ArrayList<>();
+        try {
+            String text = ByteText.of(Files.readAllBytes(Path.of(file)));
+            int from = 0;
+            int end = text.indexOf('\0');
+            while (end >= 0) {
+                parts.add(text.substring(from, end));
+                from = end + 1;
+                end = text.indexOf('\0', from);
+            }
+        } catch (IOException elsewhere) {
+            // Not Linux: fall back to what the JVM decoded.
+            return List.of();
+        }
+        return parts;
+    }
+
+    /** Converts text so that a child process gets the same bytes as argument or variable. */
+    public static String encodeForChild(String text) {
+        return new String(ByteText.bytes(text), CHILD_CHARSET);
+    }
+
+    /**
+     * Converts the bytes of a file name into a path.
+     *
+     * @throws ExitException if the JVM can't represent it in this locale
+     */
+    public static Path path(String name) {
+        try {
+            return Path.of(new String(ByteText.bytes(name), JVM_CHARSET));
+        } catch (InvalidPathException unnameable) {
+            throw new ExitException(ExitCode.ERROR, "invalid file name in this locale: " + name);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package dev.pharos.runtime.process;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Lets a command react to SIGINT and SIGTERM. A shutdown hook records the signal, and delays the end of the JVM until
+ * the command has set the exit code. Thread-safe.
+ */
+public final class ShutdownSignals {
+    private final CompletableFuture<Void> received = new CompletableFuture<>();
+    private final CompletableFuture<Integer> exitStatus = new CompletableFuture<>();
+
+    private final Thread hook = new Thread(this::onShutdown, "shutdown-signals");
+
+    private ShutdownSignals() {}
+
+    public static ShutdownSignals listen() {
+        ShutdownSignals signals = new ShutdownSignals();
+
+        Runtime.getRuntime().addShutdownHook(signals.hook);
+        return signals;
+    }
+
+    private void onShutdown() {
+        received.complete(null);
+        Runtime.getRuntime().halt(exitStatus.join());
+    }
+
+    public boolean isReceived() {
+        return received.isDone();
+    }
+
+    /** Waits for a signal, but no longer than this. Returns whether there was one. */
+    public boolean await(Duration time) throws InterruptedException {
+        try {
+            received.get(time.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException | ExecutionException none) {
+            return false;
+        }
+    }
+
+    /** Waits for the response or a signal. */
+    public void awaitResponseOrSignal(CompletableFuture<?> response) throws InterruptedException {
+        try {
+            CompletableFuture.anyOf(response, received).get();
+        } catch (ExecutionException failed) {
+            // The call has failed. The caller reads the failure from the future.
+            return;
+        }
+    }
+
+    /** Sets the exit code, and so ends the JVM if a signal was received. */
+    public void end(int status) {
+        exitStatus.complete(status);
+        try {
+            // A JVM that goes on after the command must not end with its code.
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException shuttingDown) {
+            // The hook runs already, and ends the JVM.
+        }
+    }
+}

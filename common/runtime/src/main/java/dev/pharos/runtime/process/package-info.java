@@ -1,0 +1,5 @@
+/** A process and its surroundings: arguments, signals, exit codes, the log, metrics, certificates and systemd. */
+@NullMarked
+package dev.pharos.runtime.process;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,43 @@
+package dev.pharos.runtime.text;
+
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Makes text safe for terminals and logs. Names and attributes come from services, which could otherwise send escape
+ * sequences to an operator's terminal or forge lines. Output applies these methods where it is written, so commands
+ * need not know which parts of their text are untrusted.
+ */
+public final class TerminalText {
+    private static final Pattern CONTROL = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
+    private static final Pattern CONTROL_IN_LINES = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}&&[^\\n\\t]]");
+
+    private TerminalText() {}
+
+    /** Replaces each control character with a question mark, including line breaks. */
+    public static String line(String text) {
+        return CONTROL.matcher(text).replaceAll("?");
+    }
+
+    /** Replaces each control character with a question mark, except for line feeds and tabs. */
+    public static String lines(String text) {
+        return CONTROL_IN_LINES.matcher(text).replaceAll("?");
+    }
+
+    /**
+     * Quotes a word for a POSIX shell if necessary. Operators paste commands, so a name must not be able to add one.
+     */
+    public static String shellWord(String word) {
+        return word.matches("[\\w./:@][\\w./:@,=+-]*") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    /** Escapes the control characters that JSON allows in strings, which leaves the value of the JSON unchanged. */
+    public static String json(String json) {
+        return CONTROL_IN_LINES
+                .matcher(json)
+                .replaceAll(found -> found.group()
+                        .chars()
+                        .mapToObj(unit -> "\\\\u%04x".formatted(unit))
+                        .collect(Collectors.joining()));
+    }
+}

@@ -1,0 +1,152 @@
+package dev.pharos.runtime.budget;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.Tenant;
+import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ChargedCallTest {
+    private static final int CAPACITY = 1 << 20;
+
+    private final ChargedCall.Budgets budgets =
+            new ChargedCall.Budgets(new FairBudget(CAPACITY), new FairBudget(CAPACITY), bytes -> (Integer) bytes);
+    private final Queue<Runnable> checks = new ArrayDeque<>();
+    private final ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(1) {
+        @Override
+        public ScheduledFuture<?> schedule(Runnable check, long delay, TimeUnit unit) {
+            checks.add(check);
+            return super.schedule(() -> {}, 1, TimeUnit.DAYS);
+        }
+    };
+
+    @AfterEach
+    void stop() {
+        loop.shutdownNow();
+    }
+
+    /** A stream whose responses are their own sizes, and whose client reads when the test says so. */
+    private final class Stream extends ServerCall<Object, Object> {
+        final ChargedCall<Object, Object> call;
+        final Listener<Object> grpc;
+        boolean hasUnsent;
+        boolean isReset;
+        int wakeUps;
+
+        Stream(String user) {
+            Tenant tenant = new Tenant(Tenant.Kind.USER, user);
+            call = new ChargedCall<>(
+                    this, tenant, budgets, new ChargedCall.Transport(this, loop, () -> isReset = true));
+            assertThat(call.tryAdmit(new Metadata())).isTrue();
+            grpc = call.listen(new Listener<>() {
+                @Override
+                public void onReady() {
+                    wakeUps++;
+                }
+            });
+        }
+
+        void read() {
+            hasUnsent = false;
+            grpc.onReady();
+        }
+
+        @Override
+        public boolean isReady() {
+            return !hasUnsent;
+        }
+
+        @Override
+        public void sendMessage(Object bytes) {
+            hasUnsent = true;
+        }
+
+        @Override
+        public void request(int messages) {}
+
+        @Override
+        public void sendHeaders(Metadata headers) {}
+
+        @Override
+        public void close(Status status, Metadata trailers) {}
+
+        @Override
+        public boolean isCancelled() {
+            return false;
+        }
+
+        @Override
+        // Only the type of the method is used.
+        @SuppressWarnings("unchecked")
+        public MethodDescriptor<Object, Object> getMethodDescriptor() {
+            return (MethodDescriptor<Object, Object>) (MethodDescriptor<?, ?>) WatchGrpc.getWatchMethod();
+        }
+    }
+
+    private void runChecks(int rounds) {
+        for (int round = 0; round < rounds; round++) {
+            for (int due = checks.size(); due > 0; due--) {
+                checks.remove().run();
+            }
+        }
+    }
+
+    @Test
+    void streams_wait_while_their_tenant_has_too_much_unread_and_others_go_on() {
+        Stream slow = new Stream("greedy");
+        Stream waiting = new Stream("greedy");
+        slow.call.sendMessage(2 * CAPACITY);
+
+        assertThat(waiting.call.isReady()).isFalse();
+        assertThat(new Stream("modest").call.isReady()).isTrue();
+        runChecks(3);
+        assertThat(waiting.wakeUps).isZero();
+
+        slow.read();
+        runChecks(3);
+        assertThat(waiting.wakeUps).isOne();
+        assertThat(budgets.unsent().usedBytes()).isZero();
+    }
+
+    @Test
+    void a_stream_that_stays_unread_is_reset_only_if_its_tenant_needs_the_memory() {
+        Stream modest = new Stream("modest");
+        modest.call.sendMessage(CAPACITY / 20);
+        Stream finished = new Stream("greedy");
+        finished.call.sendMessage(CAPACITY / 4 * 3);
+        finished.call.close(Status.OK, new Metadata());
+
+        runChecks(30);
+        assertThat(finished.isReset).isFalse();
+        runChecks(10);
+        assertThat(finished.isReset).isTrue();
+        assertThat(modest.isReset).isFalse();
+    }
+
+    @Test
+    void charges_end_with_the_call_and_with_the_work_that_outlives_it() {
+        Stream stream = new Stream("user");
+        assertThat(stream.call.tryHoldRequest(CAPACITY)).isFalse();
+        assertThat(stream.call.tryHoldRequest(CAPACITY / 4)).isTrue();
+        stream.call.sendMessage(1);
+        stream.call.retain();
+
+        stream.grpc.onCancel();
+        assertThat(budgets.unsent().usedBytes()).isZero();
+        assertThat(budgets.calls().usedBytes()).isGreaterThan(CAPACITY / 4);
+
+        stream.call.release();
+        assertThat(budgets.calls().usedBytes()).isZero();
+    }
+}

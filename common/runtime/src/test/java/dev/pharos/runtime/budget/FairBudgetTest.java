@@ -1,0 +1,106 @@
+package dev.pharos.runtime.budget;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Tenant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
+import org.junit.jupiter.api.Test;
+
+class FairBudgetTest {
+    private static final int CAPACITY = 1 << 20;
+    private static final int STEP = 64;
+
+    private final FairBudget budget = new FairBudget(CAPACITY);
+
+    private static Tenant user(String name) {
+        return new Tenant(Tenant.Kind.USER, name);
+    }
+
+    /** Returns the part of the capacity that the account got. */
+    private static double fill(Account account) {
+        long bytes = 0;
+        while (account.tryCharge(STEP)) {
+            bytes += STEP;
+        }
+        return (double) bytes / CAPACITY;
+    }
+
+    @Test
+    void one_tenant_gets_two_thirds_and_one_of_its_connections_two_thirds_of_that() {
+        assertThat(fill(budget.open(user("a"), "first"))).isBetween(0.42, 0.44);
+        assertThat(budget.open(user("a"), "second").tryCharge(CAPACITY / 10)).isTrue();
+        fill(budget.open(user("a")));
+
+        assertThat((double) budget.usedBytes() / CAPACITY).isBetween(0.65, 0.66);
+    }
+
+    @Test
+    void many_connections_of_a_tenant_get_no_more_than_its_share() {
+        for (int connection = 0; connection < 1000; connection++) {
+            fill(budget.open(user("greedy"), connection));
+        }
+
+        assertThat(budget.open(user("modest"), 0).tryCharge(CAPACITY / 10)).isTrue();
+    }
+
+    @Test
+    void a_hundred_greedy_tenants_leave_a_little_for_the_next() {
+        for (int tenant = 0; tenant < 100; tenant++) {
+            fill(budget.open(user("greedy" + tenant)));
+        }
+
+        assertThat(fill(budget.open(user("modest")))).isEqualTo(1.0 / 1024);
+    }
+
+    @Test
+    void anonymous_tenants_together_get_a_sixteenth_until_they_are_known() {
+        Account first = budget.open(new Tenant(Tenant.Kind.ANONYMOUS, "first"));
+        fill(first);
+        for (int address = 0; address < 1000; address++) {
+            fill(budget.open(new Tenant(Tenant.Kind.ANONYMOUS, "address" + address)));
+        }
+        assertThat(budget.usedBytes()).isEqualTo(CAPACITY / 16);
+
+        first.moveTo(user("known"));
+
+        assertThat(budget.usedBytes()).isEqualTo(CAPACITY / 16);
+        assertThat(fill(first)).isGreaterThan(0.5);
+    }
+
+    @Test
+    void closing_an_account_releases_everything_once() {
+        Account account = budget.open(user("a"), 1);
+        account.charge(2L * CAPACITY);
+        assertThat(budget.open(user("b"), 1).isOverdrawn()).isFalse();
+        assertThat(budget.open(user("a"), 2).isOverdrawn()).isTrue();
+
+        account.close();
+        account.release(CAPACITY);
+        account.charge(STEP);
+
+        assertThat(budget.usedBytes()).isZero();
+        assertThat(budget.open(user("a"), 2).isOverdrawn()).isFalse();
+    }
+
+    @Test
+    void tenants_take_turns_on_threads_and_each_has_its_own_queue() {
+        Queue<Runnable> thread = new ArrayDeque<>();
+        FairExecutor executor = new FairExecutor(thread::add, 3);
+        List<String> order = new ArrayList<>();
+        for (String name : List.of("greedy", "greedy", "greedy", "modest")) {
+            executor.of(user(name)).execute(() -> order.add(name));
+        }
+
+        assertThatThrownBy(() -> executor.of(user("greedy")).execute(() -> {}))
+                .isInstanceOf(RejectedExecutionException.class);
+        thread.forEach(Runnable::run);
+        assertThat(order).containsExactly("greedy", "modest", "greedy", "greedy");
+    }
+}

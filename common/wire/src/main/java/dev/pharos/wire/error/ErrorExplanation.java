@@ -1,0 +1,97 @@
+package dev.pharos.wire.error;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnknownFieldSet.Field;
+import dev.pharos.wire.Internal;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An explanation for people that accompanies an error. Clients compare etcd's error texts literally, so it travels in
+ * the details of the gRPC status, as a {@code google.rpc.LocalizedMessage}. The three messages are encoded by their
+ * field numbers, because their generated classes come in a jar of 3 MB.
+ *
+ * @hidden
+ */
+@Internal
+public final class ErrorExplanation {
+    /** Begins the description of a request that a quota has rejected. */
+    public static final String QUOTA_EXCEEDED = "quota exceeded: ";
+
+    /** Begins the description of a rejected request that may be accepted a moment later. */
+    public static final String RATE_EXCEEDED = "rate limit exceeded: ";
+
+    private static final Metadata.Key<byte[]> DETAILS =
+            Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
+    private static final ByteString TYPE_URL =
+            ByteString.copyFromUtf8("type.googleapis.com/google.rpc.LocalizedMessage");
+
+    private static final int STATUS_CODE = 1;
+    private static final int STATUS_MESSAGE = 2;
+    private static final int STATUS_DETAILS = 3;
+    private static final int ANY_TYPE_URL = 1;
+    private static final int ANY_VALUE = 2;
+    private static final int LOCALIZED_LOCALE = 1;
+    private static final int LOCALIZED_MESSAGE = 2;
+
+    private ErrorExplanation() {}
+
+    /** Returns an exception with this status and explanation. An empty explanation adds no details. */
+    public static StatusRuntimeException attach(Status status, String explanation) {
+        if (explanation.isEmpty()) {
+            return status.asRuntimeException();
+        }
+        UnknownFieldSet localized = UnknownFieldSet.newBuilder()
+                .addField(LOCALIZED_LOCALE, field(ByteString.copyFromUtf8("en")))
+                .addField(LOCALIZED_MESSAGE, field(ByteString.copyFromUtf8(explanation)))
+                .build();
+        UnknownFieldSet any = UnknownFieldSet.newBuilder()
+                .addField(ANY_TYPE_URL, field(TYPE_URL))
+                .addField(ANY_VALUE, field(localized.toByteString()))
+                .build();
+        UnknownFieldSet details = UnknownFieldSet.newBuilder()
+                .mergeVarintField(STATUS_CODE, status.getCode().value())
+                .addField(STATUS_MESSAGE, field(ByteString.copyFromUtf8(String.valueOf(status.getDescription()))))
+                .addField(STATUS_DETAILS, field(any.toByteString()))
+                .build();
+        Metadata trailers = new Metadata();
+        trailers.put(DETAILS, details.toByteArray());
+        return status.withCause(null).asRuntimeException(trailers);
+    }
+
+    private static Field field(ByteString value) {
+        return Field.newBuilder().addLengthDelimited(value).build();
+    }
+
+    /** Returns the explanation in the trailers of a failed call; empty if there is none. */
+    public static String find(Status status, @Nullable Metadata trailers) {
+        try {
+            byte[] details = status.isOk() || trailers == null ? null : trailers.get(DETAILS);
+            if (details == null) {
+                return "";
+            }
+            for (ByteString any : values(ByteString.copyFrom(details), STATUS_DETAILS)) {
+                if (value(any, ANY_TYPE_URL).equals(TYPE_URL)) {
+                    return value(value(any, ANY_VALUE), LOCALIZED_MESSAGE).toStringUtf8();
+                }
+            }
+            return "";
+        } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
+            // The error itself is still reported.
+            return "";
+        }
+    }
+
+    private static List<ByteString> values(ByteString message, int field) throws InvalidProtocolBufferException {
+        return UnknownFieldSet.parseFrom(message).getField(field).getLengthDelimitedList();
+    }
+
+    private static ByteString value(ByteString message, int field) throws InvalidProtocolBufferException {
+        return values(message, field).stream().findFirst().orElse(ByteString.EMPTY);
+    }
+}

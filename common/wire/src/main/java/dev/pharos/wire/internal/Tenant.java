@@ -1,0 +1,53 @@
+package dev.pharos.wire.internal;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/** Whoever is charged for what a server holds: a user, or else the address of a client. */
+public record Tenant(Kind kind, String name) {
+    /** The server itself. */
+    public static final Tenant SERVER = new Tenant(Kind.ADDRESS, "server");
+
+    /** What the name of a tenant stands for. */
+    public enum Kind {
+        USER,
+        /** An address, while authentication is disabled or during a login. */
+        ADDRESS,
+
+        /** An address whose client has no valid credentials, although authentication is enabled. */
+        ANONYMOUS,
+
+        /** The address of a connection on which no user or address has been charged for a call yet. */
+        STRANGER,
+
+        /** The connections of another tenant. They have a share of their own, so that they leave room for its calls. */
+        CONNECTIONS
+    }
+
+    /** Returns the tenant of an IP address. All clients of Unix sockets are one tenant. */
+    public static Tenant of(@Nullable SocketAddress client) {
+        return new Tenant(
+                Kind.ADDRESS,
+                client instanceof InetSocketAddress tcp ? tcp.getAddress().getHostAddress() : "local");
+    }
+
+    /** Returns the tenant of a user, or that of its address if the user's name is empty. */
+    public static Tenant of(String user, SocketAddress client) {
+        return user.isEmpty() ? of(client) : new Tenant(Kind.USER, user);
+    }
+
+    public boolean isAnonymous() {
+        return kind == Kind.ANONYMOUS;
+    }
+
+    @Override
+    public String toString() {
+        return switch (kind) {
+            case USER -> "user \"" + name + "\"";
+            case CONNECTIONS -> "the connections of " + name;
+            case ADDRESS, STRANGER -> "address " + name;
+            case ANONYMOUS -> "address " + name + " without a user";
+        };
+    }
+}

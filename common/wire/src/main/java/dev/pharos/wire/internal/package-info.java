@@ -1,0 +1,8 @@
+/**
+ * What clients and members share besides the messages: {@link Rpc}, the table of all methods; headers and retries;
+ * the lookup of SRV records; and the notations of Go programs.
+ */
+@NullMarked
+package dev.pharos.wire.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,93 @@
+package dev.pharos.haproxy.runtime;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The current worker process of HAProxy, reached through its own socket or through the master's. Thread-safe; calls
+ * block until HAProxy has answered.
+ */
+public final class HaproxyWorker {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** HAProxy reads a line into one buffer, which has 16 kB by default. */
+    private static final int LINE_CHARACTERS = 8_000;
+
+    private final ControlSocket socket;
+    private final String prefix;
+
+    private HaproxyWorker(ControlSocket socket, String prefix) {
+        this.socket = socket;
+        this.prefix = prefix;
+    }
+
+    /** Returns a worker that is reached through its own {@code stats socket}, which needs {@code level admin}. */
+    public static HaproxyWorker at(ControlSocket stats) {
+        return new HaproxyWorker(stats, "");
+    }
+
+    /** Returns a worker that is reached through the master's socket, the value of HAProxy's option {@code -S}. */
+    public static HaproxyWorker behind(ControlSocket master) {
+        return new HaproxyWorker(master, "@1 ");
+    }
+
+    /** Returns whether the socket accepts connections. The master's socket does so even without a worker. */
+    public boolean isReachable() {
+        return socket.isOpen();
+    }
+
+    /**
+     * Executes commands in this order, and returns their answers.
+     *
+     * @throws IOException if HAProxy doesn't answer; some of the commands may have been executed
+     */
+    public List<String> ask(List<RuntimeCommand> commands) throws IOException {
+        List<String> answers = new ArrayList<>(commands.size());
+        List<String> line = new ArrayList<>();
+        int characters = 0;
+        for (RuntimeCommand command : commands) {
+            String text = prefix + command.text();
+            if (characters + text.length() > LINE_CHARACTERS && !line.isEmpty()) {
+                answers.addAll(send(line));
+                line.clear();
+                characters = 0;
+            }
+            line.add(text);
+            characters += text.length() + 1;
+        }
+        answers.addAll(line.isEmpty() ? List.of() : send(line));
+        return answers;
+    }
+
+    private List<String> send(List<String> line) throws IOException {
+        List<String> answers = ResponseSplitter.split(socket.ask(String.join(";", line), TIMEOUT));
+        if (answers.size() != line.size()) {
+            throw new IOException(socket + " gave " + answers.size() + " answers to " + line.size() + " commands");
+        }
+        return answers;
+    }
+
+    /**
+     * Executes commands in this order, and returns the first error. Later commands are executed even after an error.
+     *
+     * @throws IOException if HAProxy doesn't answer; some of the commands may have been executed
+     */
+    public Optional<String> tell(List<RuntimeCommand> commands) throws IOException {
+        List<String> answers = ask(commands);
+        for (int each = 0; each < answers.size(); each++) {
+            Optional<String> fault = commands.get(each).fault(answers.get(each));
+            if (fault.isPresent()) {
+                return fault;
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public String toString() {
+        return "HAProxy at " + socket;
+    }
+}

@@ -1,0 +1,44 @@
+package dev.pharos.haproxy.runtime;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * A command for HAProxy with the expected answer. HAProxy reports errors only as text, without a code, so the text is
+ * checked.
+ */
+public record RuntimeCommand(String text, ExpectedResponse expected) {
+    /** The answer of HAProxy after success. */
+    public enum ExpectedResponse {
+        /** Any answer; the caller checks it. */
+        ANY(""),
+        SILENCE("^$"),
+        REGISTERED("New server registered"),
+        DELETED("Server deleted"),
+        ADDRESSED("changed|no need to change");
+
+        private final String sign;
+
+        ExpectedResponse(String sign) {
+            this.sign = sign;
+        }
+
+        boolean isIn(String answer) {
+            return Pattern.compile(sign).matcher(answer).find();
+        }
+    }
+
+    public static RuntimeCommand ask(String text) {
+        return new RuntimeCommand(text, ExpectedResponse.ANY);
+    }
+
+    /** Describes the error if this isn't the expected answer. */
+    public Optional<String> fault(String answer) {
+        if (expected.isIn(answer)) {
+            return Optional.empty();
+        }
+        String said =
+                answer.isEmpty() ? "nothing" : "'" + answer.lines().findFirst().orElse("") + "'";
+        return Optional.of("HAProxy answered " + said + " to `" + text + "`");
+    }
+}

@@ -1,0 +1,211 @@
+package dev.pharos.spring.coordination;
+
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.recipes.lock.LockLostException;
+import dev.pharos.recipes.lock.LockNotAcquiredException;
+import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.wire.internal.DurationText;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import org.aopalliance.intercept.MethodInvocation;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.expression.MethodBasedEvaluationContext;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ParameterNameDiscoverer;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.core.log.LogMessage;
+import org.springframework.expression.Expression;
+import org.springframework.expression.ParserContext;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+
+/** A method with {@link PharosLocked}, {@link PharosLeaderOnly} or both. Immutable. */
+final class GuardedMethod {
+    private static final Log LOG = LogFactory.getLog(PharosLocked.class);
+    private static final ParameterNameDiscoverer PARAMETER_NAMES = new DefaultParameterNameDiscoverer();
+
+    private final Method method;
+    private final boolean isScheduled;
+    private final Optional<String> election;
+    private final Optional<LockRule> lock;
+
+    private record LockRule(Expression name, Duration waitFor, Duration holdAtLeast) {}
+
+    /** @throws IllegalArgumentException if the annotations can't work on this method */
+    GuardedMethod(Method method, Class<?> beanClass, Environment environment) {
+        this.method = method;
+        this.isScheduled = AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
+                || AnnotatedElementUtils.hasAnnotation(method, Schedules.class);
+        this.election = Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, PharosLeaderOnly.class))
+                .map(leader -> leader.value().isEmpty() ? "${spring.application.name}" : leader.value())
+                .map(environment::resolveRequiredPlaceholders);
+        this.lock = Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, PharosLocked.class))
+                .map(locked -> lockRule(locked, ClassUtils.getQualifiedMethodName(method, beanClass), environment));
+        Class<?> result = method.getReturnType();
+        Assert.isTrue(
+                (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0,
+                "it must not be private, static or final");
+        Assert.isTrue(election.isEmpty() || result == void.class, "it must return void, because it may be skipped");
+        Assert.isTrue(
+                !isAsynchronous(method),
+                "it returns before its work is done; use DistributedLock.acquireAsync instead");
+    }
+
+    private static boolean isAsynchronous(Method method) {
+        Class<?> result = method.getReturnType();
+        return Future.class.isAssignableFrom(result)
+                || result == Callable.class
+                || result.getName().startsWith("org.springframework.web.context.request.async.")
+                || ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null
+                || KotlinDetector.isSuspendingFunction(method);
+    }
+
+    static boolean isGuarded(Method method) {
+        return AnnotatedElementUtils.hasAnnotation(method, PharosLocked.class)
+                || AnnotatedElementUtils.hasAnnotation(method, PharosLeaderOnly.class);
+    }
+
+    private static LockRule lockRule(PharosLocked locked, String defaultName, Environment environment) {
+        String name = locked.value().isEmpty() ? defaultName : environment.resolveRequiredPlaceholders(locked.value());
+        Duration waitFor = DurationStyle.detectAndParse(environment.resolveRequiredPlaceholders(locked.waitFor()));
+        Duration hold = DurationStyle.detectAndParse(environment.resolveRequiredPlaceholders(locked.holdAtLeast()));
+        Assert.isTrue(!name.contains("#") || name.contains("#{"), "write #{#id} and not #id in the name of the lock");
+        Assert.isTrue(!waitFor.isNegative() && !hold.isNegative(), "a duration is negative");
+        Assert.isTrue(waitFor.isZero() || hold.isZero(), "waitFor would repeat the run that holdAtLeast prevents");
+        return new LockRule(
+                new SpelExpressionParser().parseExpression(name, ParserContext.TEMPLATE_EXPRESSION), waitFor, hold);
+    }
+
+    Optional<String> election() {
+        return election;
+    }
+
+    /** The rest of a call. */
+    interface Body {
+        @Nullable
+        Object run() throws Throwable;
+    }
+
+    @Nullable
+    Object invoke(MethodInvocation call, NamedLocks locks, Leaderships leaderships) throws Throwable {
+        return election.isEmpty()
+                ? invokeLocked(call, locks, leaderships)
+                : leaderships.runIfLeader(election.get(), () -> invokeLocked(call, locks, leaderships));
+    }
+
+    private @Nullable Object invokeLocked(MethodInvocation call, NamedLocks locks, Leaderships leaderships)
+            throws Throwable {
+        if (lock.isEmpty()) {
+            return call.proceed();
+        }
+        String name = lockName(lock.get(), call);
+        Lock named = locks.obtain(name);
+        try {
+            acquire(locks, named, name);
+        } catch (LockNotAcquiredException | CallFailedException | SessionLostException notAcquired) {
+            if (!isScheduled || method.getReturnType() != void.class) {
+                throw notAcquired;
+            } else if (notAcquired instanceof LockNotAcquiredException) {
+                LOG.debug(LogMessage.format("Skipped a scheduled run: %s", notAcquired.getMessage()));
+            } else {
+                LOG.warn(LogMessage.format("Skipped a scheduled run of %s: %s", this, notAcquired.getMessage()));
+            }
+            return null;
+        }
+        try {
+            // The leadership may have ended during the wait.
+            if (isFollower(leaderships)) {
+                return null;
+            }
+            startMinimumHold(locks, name);
+            return call.proceed();
+        } finally {
+            release(named, name);
+        }
+    }
+
+    /** The hold starts before the work, so that it also survives a crash. Without it, the work must still be done. */
+    private void startMinimumHold(NamedLocks locks, String name) {
+        Duration time = lock.orElseThrow().holdAtLeast();
+        try {
+            if (!time.isZero()) {
+                locks.holdAtLeast(name, time);
+            }
+        } catch (CallFailedException failure) {
+            LOG.warn(LogMessage.format(
+                    "%s may run again before holdAtLeast has passed: %s", this, failure.getMessage()));
+        }
+    }
+
+    private void release(Lock named, String name) {
+        try {
+            named.unlock();
+        } catch (LockLostException lost) {
+            LOG.warn(LogMessage.format(
+                    "%s lost the lock %s while it ran, so another caller may have run at the same time", this, name));
+        }
+    }
+
+    private boolean isFollower(Leaderships leaderships) {
+        return election.isPresent() && leaderships.held(election.get()).isEmpty();
+    }
+
+    private String lockName(LockRule rule, MethodInvocation call) {
+        MethodBasedEvaluationContext variables =
+                new MethodBasedEvaluationContext(call.getThis(), method, call.getArguments(), PARAMETER_NAMES) {
+                    /** An unknown variable would be null, and all calls would silently share one lock. */
+                    @Override
+                    public Object lookupVariable(String variable) {
+                        Object value = super.lookupVariable(variable);
+                        if (value == null) {
+                            throw new IllegalArgumentException(
+                                    "#" + variable + " in the lock name of " + GuardedMethod.this
+                                            + " is null, or is not a parameter (is the code compiled with"
+                                            + " -parameters?)");
+                        }
+                        return value;
+                    }
+                };
+        return Objects.requireNonNullElse(rule.name().getValue(variables, String.class), "");
+    }
+
+    private void acquire(NamedLocks locks, Lock named, String name) {
+        Duration timeout = lock.orElseThrow().waitFor();
+        if (!lock.orElseThrow().holdAtLeast().isZero()) {
+            locks.endExpiredHold(name);
+        }
+        try {
+            if (!named.tryLock(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {
+                throw new LockNotAcquiredException(this + " did not run, because the lock " + name
+                        + (lock.orElseThrow().holdAtLeast().isZero()
+                                ? " was held by another caller; it waited " + DurationText.of(timeout)
+                                        + ", as set by waitFor"
+                                : " is held by another caller, or by the holdAtLeast of an earlier run"));
+            }
+        } catch (InterruptedException interruption) {
+            Thread.currentThread().interrupt();
+            throw new LockNotAcquiredException(this + " was interrupted while it waited for the lock " + name);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return method.getDeclaringClass().getSimpleName() + "." + method.getName();
+    }
+}

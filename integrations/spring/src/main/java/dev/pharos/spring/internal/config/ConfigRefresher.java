@@ -1,0 +1,308 @@
+package dev.pharos.spring.internal.config;
+
+import dev.pharos.formats.internal.config.ConfigEntry;
+import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.InvalidConfigException;
+import dev.pharos.recipes.internal.config.ConfigFollower;
+import java.beans.PropertyDescriptor;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.BeanWrapperImpl;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerGroup;
+import org.springframework.boot.logging.LoggerGroups;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.ContextRefreshedWithApplicationEvent;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
+import org.springframework.cloud.context.refresh.ConfigDataContextRefresher;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import reactor.core.publisher.Flux;
+
+/**
+ * Refreshes the application when an imported key changes, wholly or not at all. It differs from Spring Cloud's refresh
+ * in that it checks the values first, binds only the beans that they concern, resets what is no longer set, and goes
+ * back if a bean fails all the same. It runs on the follower's thread.
+ */
+public final class ConfigRefresher implements ApplicationListener<ApplicationReadyEvent> {
+    private static final Log LOG = LogFactory.getLog(ConfigRefresher.class);
+
+    /** The beans of these properties are bound again, but what was built from them stays. */
+    private static final List<String> READ_AT_START = List.of(
+            "server",
+            "management.server",
+            "pharos",
+            "spring.datasource",
+            "spring.r2dbc",
+            "spring.jpa",
+            "spring.data",
+            "spring.kafka",
+            "spring.rabbitmq",
+            "spring.mail",
+            "spring.security");
+
+    private static final String ROUTE_LOCATOR = "routeDefinitionRouteLocator";
+    private static final Duration ROUTES_TIMEOUT = Duration.ofSeconds(30);
+
+    private final ConfigurableApplicationContext context;
+    private final Optional<ImportedConfig> imported;
+    private final Supplier<Optional<String>> instance;
+    private final Supplier<Optional<String>> illness;
+
+    /**
+     * Creates a refresher, which starts when the application is ready.
+     *
+     * @param imported empty if the application imports nothing
+     * @param instance the ID of its registration
+     * @param illness why it isn't healthy
+     */
+    public ConfigRefresher(
+            ConfigurableApplicationContext context,
+            Optional<ImportedConfig> imported,
+            Supplier<Optional<String>> instance,
+            Supplier<Optional<String>> illness) {
+        this.context = context;
+        this.imported = imported;
+        this.instance = instance;
+        this.illness = illness;
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationReadyEvent event) {
+        if (imported.isEmpty() || !event.getApplicationContext().equals(context)) {
+            return;
+        }
+        ImportedConfig config = imported.get();
+        Refresh refresh = new Refresh(config, event);
+        if (config.properties().watch().enabled()) {
+            config.follower()
+                    .start(
+                            refresh,
+                            new ConfigFolder(config.properties().prefix()),
+                            config.application(),
+                            config.properties().watch().delay());
+        } else {
+            config.onRefresh(() -> config.follower().poll(refresh::check));
+            config.follower().keepCopy();
+        }
+    }
+
+    /** Extends Spring Cloud's refresher for its way to read the environment again. */
+    private final class Refresh extends ConfigDataContextRefresher implements ConfigFollower.Program {
+        private final ImportedConfig config;
+        private final SpringApplication application;
+        private final Map<String, String> unread = new ConcurrentSkipListMap<>();
+        private final BindingCheck bindings = new BindingCheck(context);
+
+        Refresh(ImportedConfig config, ApplicationReadyEvent start) {
+            super(
+                    context,
+                    context.getBean(RefreshScope.class),
+                    context.getBean(RefreshAutoConfiguration.RefreshProperties.class));
+            this.config = config;
+            this.application = start.getSpringApplication();
+            onApplicationEvent(
+                    new ContextRefreshedWithApplicationEvent(start.getSpringApplication(), start.getArgs(), context));
+        }
+
+        ConfigChange check(SortedMap<String, ConfigEntry> files) {
+            ConfigChange change = new ConfigChange(context.getEnvironment(), config, files, application);
+            bindings.check(change, beansOf(change));
+            return change;
+        }
+
+        private List<ConfigurationPropertiesBean> beansOf(ConfigChange change) {
+            return ConfigurationPropertiesBean.getAll(context).values().stream()
+                    .filter(bean -> change.concerns(bean.getAnnotation().prefix()))
+                    .toList();
+        }
+
+        @Override
+        public void apply(SortedMap<String, ConfigEntry> files) {
+            // The monitor of a refresh that somebody asks for.
+            synchronized (context.getBean(ContextRefresher.class)) {
+                ConfigChange change = check(files);
+                try {
+                    refresh(change, files, Runnable::run);
+                } catch (RuntimeException | LinkageError failure) {
+                    goBack();
+                    throw new InvalidConfigException(
+                            change.keyOf(""),
+                            (failure instanceof BeanCreationException creation
+                                            ? "the bean " + creation.getBeanName()
+                                            : "a bean")
+                                    + " has failed with it: " + NestedExceptionUtils.getMostSpecificCause(failure),
+                            failure);
+                }
+                READ_AT_START.forEach(prefix -> change.noteUnread(prefix, unread));
+                beansOf(change).stream()
+                        .filter(bean -> bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT)
+                        .forEach(bean -> change.noteUnread(bean.getAnnotation().prefix(), unread));
+                LOG.info("Refreshed the configuration from Pharos. Changed: " + change.changed()
+                        + (unread.isEmpty() ? "" : "; " + remark()));
+            }
+        }
+
+        private void goBack() {
+            SortedMap<String, ConfigEntry> former = config.follower().files();
+            refresh(new ConfigChange(context.getEnvironment(), config, former, application), former, step -> {
+                try {
+                    step.run();
+                } catch (RuntimeException | LinkageError failure) {
+                    LOG.error(
+                            "A bean also fails with the former configuration, so the change may not be the cause",
+                            failure);
+                }
+            });
+            // They would make the health DOWN for ever, in all instances at once.
+            context.getBeanProvider(ConfigurationPropertiesRebinder.class)
+                    .ifAvailable(rebinder -> rebinder.getErrors().clear());
+            getScope().getErrors().clear();
+        }
+
+        private void refresh(ConfigChange change, SortedMap<String, ConfigEntry> files, Consumer<Runnable> runner) {
+            config.with(files, this::updateEnvironment);
+            if (!change.next().getPropertySources().contains(ConfigChange.DECRYPTED)) {
+                // Spring Cloud replaces the decrypted values, but never removes the last.
+                context.getEnvironment().getPropertySources().remove(ConfigChange.DECRYPTED);
+            }
+            if (change.changed().isEmpty()) {
+                return;
+            }
+            List<Runnable> steps = new ArrayList<>();
+            context.getBeanProvider(ConfigurationPropertiesRebinder.class)
+                    .ifAvailable(rebinder -> beansOf(change).stream()
+                            .filter(bean -> rebinder.getBeanNames().contains(bean.getName())
+                                    && bean.asBindTarget().getBindMethod() != BindMethod.VALUE_OBJECT)
+                            .forEach(bean -> steps.add(() -> rebind(bean, change, rebinder))));
+            steps.add(() -> requireRoutes(change));
+            steps.add(() -> change.resetLoggers().forEach(ConfigRefresher.this::resetLevel));
+            // With the context as its source, the event would make Spring Cloud bind all beans.
+            steps.add(() -> context.publishEvent(new EnvironmentChangeEvent(this, change.changed())));
+            steps.add(getScope()::refreshAll);
+            for (String name : context.getBeanDefinitionNames()) {
+                BeanDefinition definition = context.getBeanFactory().getBeanDefinition(name);
+                if (RefreshAutoConfiguration.REFRESH_SCOPE_NAME.equals(definition.getScope())
+                        && !definition.isLazyInit()) {
+                    steps.add(() -> context.getBean(name));
+                }
+            }
+            steps.forEach(runner);
+        }
+
+        private void rebind(
+                ConfigurationPropertiesBean bean, ConfigChange change, ConfigurationPropertiesRebinder rebinder) {
+            if (!rebinder.rebind(bean.getName())) {
+                return;
+            }
+            List<ConfigurationPropertyName> removed =
+                    change.removedBelow(bean.getAnnotation().prefix());
+            try {
+                if (!removed.isEmpty()) {
+                    Object fresh = bindings.bindAnew(bean, context.getEnvironment(), BindHandler.DEFAULT);
+                    removed.forEach(name -> reset(
+                            name,
+                            new BeanWrapperImpl(fresh),
+                            new BeanWrapperImpl(Objects.requireNonNull(bean.getInstance()))));
+                }
+            } catch (RuntimeException unknownDefault) {
+                LOG.warn("The bean " + bean.getName() + " keeps " + removed + " until a restart: " + unknownDefault);
+            }
+        }
+
+        @Override
+        public String remark() {
+            return unread.isEmpty() ? "" : "only a restart applies " + String.join(", ", unread.keySet());
+        }
+
+        @Override
+        public Optional<String> illness() {
+            return illness.get();
+        }
+
+        @Override
+        public String instance() {
+            return instance.get().orElseGet(ConfigFollower.Program.super::instance);
+        }
+    }
+
+    /** Spring Cloud Gateway only logs routes that it can't build, and doesn't start with them. */
+    private void requireRoutes(ConfigChange change) {
+        if (change.concerns("spring.cloud.gateway") && context.containsBean(ROUTE_LOCATOR)) {
+            Object locator = context.getBean(ROUTE_LOCATOR);
+            Method routes = ClassUtils.getMethod(locator.getClass(), "getRoutes");
+            if (ReflectionUtils.invokeMethod(routes, locator) instanceof Flux<?> all) {
+                all.then().block(ROUTES_TIMEOUT);
+            }
+        }
+    }
+
+    private void resetLevel(String name) {
+        LoggerGroup group = context.getBeanProvider(LoggerGroups.class)
+                .getIfUnique(LoggerGroups::new)
+                .get(name);
+        context.getBeanProvider(LoggingSystem.class).ifUnique(logging -> {
+            if (name.equalsIgnoreCase(LoggingSystem.ROOT_LOGGER_NAME)) {
+                logging.setLogLevel(null, LogLevel.INFO);
+            } else {
+                (group == null ? List.of(name) : group.getMembers())
+                        .forEach(logger -> logging.setLogLevel(logger, null));
+            }
+        });
+    }
+
+    /** Binding leaves a property alone that is no longer set, so taking back a change wouldn't undo it. */
+    @SuppressWarnings("unchecked") // Both beans have the same class.
+    private static void reset(ConfigurationPropertyName name, BeanWrapper fresh, BeanWrapper live) {
+        String element = name.getElement(0, ConfigurationPropertyName.Form.UNIFORM);
+        Optional<String> property = Stream.of(fresh.getPropertyDescriptors())
+                .map(PropertyDescriptor::getName)
+                .filter(each -> each.equalsIgnoreCase(element) && fresh.isReadableProperty(each))
+                .findFirst();
+        if (property.isEmpty()) {
+            return;
+        }
+        Object value = fresh.getPropertyValue(property.get());
+        Object present = live.getPropertyValue(property.get());
+        if (live.isWritableProperty(property.get())) {
+            live.setPropertyValue(property.get(), value);
+        } else if (present instanceof Map<?, ?> map && value instanceof Map<?, ?> wanted) {
+            map.keySet().retainAll(wanted.keySet());
+            ((Map<Object, Object>) map).putAll(wanted);
+        } else if (present instanceof Collection<?> elements && value instanceof Collection<?> wanted) {
+            elements.clear();
+            ((Collection<Object>) elements).addAll(wanted);
+        } else if (present != null && value != null && name.getNumberOfElements() > 1) {
+            reset(name.subName(1), new BeanWrapperImpl(value), new BeanWrapperImpl(present));
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package dev.pharos.kvstore.backup;
+
+import com.google.protobuf.ByteString;
+import dev.pharos.wire.proto.mvccpb.KeyValue;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Decides what an undo does with each key, for {@code pharos undo} and the console.
+ *
+ * <p>An undo reverts a <i>change</i>: one revision, several, or everything after a moment. Each key of the change gets
+ * the state that it had before the change, and all other keys stay. A key that already has that state needs no step,
+ * so the plan of an interrupted undo contains just the rest.
+ *
+ * @param before the pairs just before the change, in the order of their keys
+ * @param now the present pairs, in the order of their keys
+ */
+public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change change) {
+    private static final KeyValue NONE = KeyValue.getDefaultInstance();
+    private static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
+
+    /** What happens to a key. */
+    public enum Action {
+        /** The key is created again. */
+        RESTORE,
+        /** The key gets its old value. */
+        REVERT,
+        /** The change created the key, so it is deleted. */
+        DELETE,
+        /** The change created and deleted the key, so there is no earlier value to restore. */
+        STAYS_DELETED,
+        /** The key was written or deleted after the change, and stays as it is. */
+        CONFLICT,
+        /** The key had or has a lease. It belongs to a running application, and stays as it is. */
+        LEASED;
+
+        public boolean writes() {
+            return this == RESTORE || this == REVERT || this == DELETE;
+        }
+    }
+
+    /**
+     * The keys that a change affected.
+     *
+     * @param includes tests whether the change wrote or deleted a key
+     * @param isWrittenLater tests whether something else wrote or deleted a key afterwards
+     * @param deletedKeys the keys that the change deleted, as far as they are known
+     */
+    public record Change(
+            Predicate<ByteString> includes, Predicate<ByteString> isWrittenLater, Set<ByteString> deletedKeys) {
+        /** Returns the change that consists of everything up to now. */
+        public static Change everything(Set<ByteString> deletedKeys) {
+            return new Change(key -> true, key -> false, deletedKeys);
+        }
+
+        /** Returns the same change, but lets the undo overwrite later writes to its keys. */
+        public Change ignoringLaterWrites() {
+            return new Change(includes, key -> false, deletedKeys);
+        }
+    }
+
+    /** An affected key. A pair is the default instance where the key did not exist. */
+    public record Step(Action action, ByteString key, KeyValue before, KeyValue now) {}
+
+    /** Returns the keys whose existence, value or lease differs between two states. */
+    public static Set<ByteString> differences(Iterable<KeyValue> earlier, Iterable<KeyValue> later) {
+        Set<ByteString> keys = new HashSet<>();
+        new UndoPlan(earlier, later, Change.everything(Set.of())).forEach(step -> keys.add(step.key()));
+        return keys;
+    }
+
+    /** Returns whether a key has the same existence, value and lease in two states. */
+    public static boolean isSame(KeyValue one, KeyValue other) {
+        return exists(one) == exists(other)
+                && one.getValue().equals(other.getValue())
+                && one.getLease() == other.getLease();
+    }
+
+    public static boolean exists(KeyValue pair) {
+        return pair.getCreateRevision() != 0;
+    }
+
+    /** Passes on the steps. Each call reads both states again, and keeps no values in memory. */
+    public void forEach(Consumer<Step> steps) {
+        SortedSet<ByteString> inNeitherState = new TreeSet<>(KEY_ORDER);
+        inNeitherState.addAll(change.deletedKeys());
+        Cursor olds = new Cursor(before);
+        Cursor currents = new Cursor(now);
+        while (exists(olds.next) || exists(currents.next)) {
+            ByteString key = (olds.isAhead(currents) ? olds : currents).next.getKey();
+            KeyValue old = olds.take(key);
+            KeyValue current = currents.take(key);
+            inNeitherState.remove(key);
+            if (change.includes().test(key) && !isSame(old, current)) {
+                steps.accept(new Step(decide(key, old, current), key, old, current));
+            }
+        }
+        inNeitherState.stream()
+                .filter(change.isWrittenLater().negate())
+                .forEach(key -> steps.accept(new Step(Action.STAYS_DELETED, key, NONE, NONE)));
+    }
+
+    private Action decide(ByteString key, KeyValue old, KeyValue current) {
+        if (old.getLease() != 0 || current.getLease() != 0) {
+            return Action.LEASED;
+        }
+        if (change.isWrittenLater().test(key)) {
+            return Action.CONFLICT;
+        }
+        if (!exists(current)) {
+            return Action.RESTORE;
+        }
+        return exists(old) ? Action.REVERT : Action.DELETE;
+    }
+
+    /** Reads the pairs of one state. */
+    private static final class Cursor {
+        private final Iterator<KeyValue> pairs;
+        private KeyValue next;
+
+        Cursor(Iterable<KeyValue> state) {
+            pairs = state.iterator();
+            next = pairs.hasNext() ? pairs.next() : NONE;
+        }
+
+        /** Returns whether the next key of this cursor comes first. */
+        boolean isAhead(Cursor other) {
+            return exists(next) && (!exists(other.next) || KEY_ORDER.compare(next.getKey(), other.next.getKey()) < 0);
+        }
+
+        /** Returns the next pair and moves past it, if it has this key. */
+        KeyValue take(ByteString key) {
+            if (!next.getKey().equals(key)) {
+                return NONE;
+            }
+            KeyValue taken = next;
+            next = pairs.hasNext() ? pairs.next() : NONE;
+            return taken;
+        }
+    }
+}

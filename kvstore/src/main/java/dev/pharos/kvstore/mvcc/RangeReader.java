@@ -1,0 +1,212 @@
+package dev.pharos.kvstore.mvcc;
+
+import dev.pharos.kvstore.index.IndexEntry;
+import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.kvstore.model.RangeQuery;
+import dev.pharos.kvstore.model.RangeQuery.Content;
+import dev.pharos.kvstore.model.RangeQuery.Filter;
+import dev.pharos.kvstore.model.RangeQuery.SortOrder;
+import dev.pharos.kvstore.model.RangeQuery.SortTarget;
+import dev.pharos.kvstore.model.RangeResult;
+import dev.pharos.wire.value.KeyRange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Runs one range query on a snapshot of the store.
+ *
+ * <p>The index knows the keys and their newest records. The pair comes from the key's current row if that contains this
+ * very record, otherwise from the history. So a result is exact for the revision of the index, regardless of later
+ * writes. If the data have been compacted in the meantime, the read fails and never returns other data.
+ */
+public final class RangeReader {
+    private final ReadSnapshot snapshot;
+    private final RangeQuery query;
+    private final long revision;
+
+    /**
+     * Chooses the revision to read.
+     *
+     * @throws dev.pharos.kvstore.model.RequestRejectedException FUTURE_REVISION or COMPACTED
+     */
+    public RangeReader(ReadSnapshot snapshot, RangeQuery query) {
+        this.snapshot = snapshot;
+        this.query = query;
+        this.revision = snapshot.revisionToRead(query.revision());
+    }
+
+    /**
+     * Returns the whole result.
+     *
+     * @throws dev.pharos.kvstore.model.RequestRejectedException COMPACTED if the revision is compacted during the read
+     */
+    public RangeResult read() {
+        if (query.content() == Content.COUNT_ONLY) {
+            return new RangeResult(List.of(), false, count());
+        }
+        if (query.range().isSingle() && isNewest()) {
+            return single();
+        }
+        return isSorted(query) ? sorted() : inKeyOrder();
+    }
+
+    /** Returns the number of keys that are alive at the revision. */
+    public long count() {
+        if (isNewest()) {
+            return snapshot.index().count(query.range());
+        }
+        RevisionKeyIterator keys = iterate(query.range());
+        long count = 0;
+        while (keys.next()) {
+            count++;
+        }
+        return count;
+    }
+
+    /** Returns the size of the result in key order. Reads no pair whose size is in the index. */
+    public RangeSize size() {
+        if (!isNewest() || !query.filter().isNone() || query.content() == Content.KEYS_ONLY) {
+            return sizeByIteration();
+        }
+        long count = count();
+        long pairBytes = snapshot.index().pairBytes(query.range(), query.limit());
+        return new RangeSize(pairBytes, query.limit() > 0 && count > query.limit(), count);
+    }
+
+    private RangeSize sizeByIteration() {
+        long remaining = query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
+        RevisionKeyIterator keys = iterate(query.range());
+        long pairBytes = 0;
+        long seen = 0;
+        while (keys.next()) {
+            seen++;
+            if (!query.filter().passes(keys.createRevision(), keys.modifiedRevision())) {
+                continue;
+            }
+            if (remaining == 0) {
+                return new RangeSize(pairBytes, true, countFrom(keys, seen));
+            }
+            remaining--;
+            pairBytes += bytesInAnswer(keys);
+        }
+        return new RangeSize(pairBytes, false, seen);
+    }
+
+    private long bytesInAnswer(RevisionKeyIterator keys) {
+        return query.content() == Content.KEYS_ONLY
+                ? EncodedKeyValue.sizeInResponse(keys.withoutPair().encoded().length())
+                : keys.pairBytes();
+    }
+
+    public static boolean anyKeyLives(ReadSnapshot snapshot, long revision) {
+        return new RevisionKeyIterator(snapshot, revision, snapshot.index().cursor(KeyRange.all())).next();
+    }
+
+    /** Returns whether the result is in another order than key order. */
+    static boolean isSorted(RangeQuery query) {
+        return query.sort().order() == SortOrder.DESCEND || query.sort().target() != SortTarget.KEY;
+    }
+
+    private boolean isNewest() {
+        return revision == snapshot.revision();
+    }
+
+    private RevisionKeyIterator iterate(KeyRange range) {
+        return new RevisionKeyIterator(snapshot, revision, snapshot.index().cursor(range));
+    }
+
+    private RangeResult single() {
+        IndexEntry entry = snapshot.index().get(query.range().key());
+        if (entry == null || !entry.isLive()) {
+            return new RangeResult(List.of(), false, 0);
+        }
+        if (!query.filter().passes(entry.createRevision(), entry.modifiedRevision())) {
+            return new RangeResult(List.of(), false, 1);
+        }
+        try (KeyValueFetcher pairs = new KeyValueFetcher(snapshot, revision, 1)) {
+            return new RangeResult(List.of(content(KeySnapshot.of(entry), pairs)), false, 1);
+        }
+    }
+
+    private EncodedKeyValue content(KeyState key, KeyValueFetcher pairs) {
+        if (query.content() != Content.KEYS_ONLY) {
+            return pairs.read(key);
+        }
+        return query.sort().target() == SortTarget.VALUE ? pairs.read(key).withoutValue() : key.withoutPair();
+    }
+
+    private RangeResult inKeyOrder() {
+        long limit = query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
+        Filter filter = query.filter();
+        boolean filtering = !filter.isNone();
+        List<EncodedKeyValue> kvs = new ArrayList<>();
+        RevisionKeyIterator keys = iterate(query.range());
+        long seen = 0;
+        try (KeyValueFetcher pairs = new KeyValueFetcher(snapshot, revision, limit)) {
+            while (keys.next()) {
+                seen++;
+                if (filtering && !filter.passes(keys.createRevision(), keys.modifiedRevision())) {
+                    continue;
+                }
+                if (kvs.size() == limit) {
+                    return new RangeResult(kvs, true, countFrom(keys, seen));
+                }
+                kvs.add(content(keys, pairs));
+            }
+        }
+        return new RangeResult(kvs, false, seen);
+    }
+
+    private long countFrom(RevisionKeyIterator keys, long seen) {
+        if (isNewest()) {
+            return snapshot.index().count(query.range());
+        }
+        long count = seen;
+        while (keys.next()) {
+            count++;
+        }
+        return count;
+    }
+
+    private RangeResult sorted() {
+        // Like etcd: if there is no sort order, the limit applies to the keys before they are sorted.
+        boolean limitBeforeSort =
+                query.sort().order() == SortOrder.NONE && query.filter().isNone() && query.limit() > 0;
+        SortedKeySelector selector = new SortedKeySelector(query.sort(), limitBeforeSort ? 0 : query.limit());
+        RevisionKeyIterator keys = iterate(query.range());
+        long seen = 0;
+        try (KeyValueFetcher pairs = new KeyValueFetcher(snapshot, revision, Long.MAX_VALUE)) {
+            while (keys.next()) {
+                seen++;
+                if (!query.filter().passes(keys.createRevision(), keys.modifiedRevision())) {
+                    continue;
+                }
+                selector.add(keys, pairs);
+                if (limitBeforeSort && selector.offered() > query.limit()) {
+                    seen = countFrom(keys, seen);
+                    break;
+                }
+            }
+        }
+        List<KeySnapshot> chosen = selector.best(query.limit());
+        return new RangeResult(contents(chosen), selector.offered() > chosen.size(), seen);
+    }
+
+    /** Reads the pairs in key order, which is the order on disk, and returns them in the given order. */
+    private List<EncodedKeyValue> contents(List<KeySnapshot> chosen) {
+        Integer[] byKey = new Integer[chosen.size()];
+        for (int i = 0; i < byKey.length; i++) {
+            byKey[i] = i;
+        }
+        Arrays.sort(byKey, Comparator.comparing(i -> chosen.get(i).key()));
+        EncodedKeyValue[] contents = new EncodedKeyValue[byKey.length];
+        try (KeyValueFetcher pairs = new KeyValueFetcher(snapshot, revision, byKey.length)) {
+            for (int position : byKey) {
+                contents[position] = content(chosen.get(position), pairs);
+            }
+        }
+        return List.of(contents);
+    }
+}

@@ -1,0 +1,195 @@
+package dev.pharos.kvstore.watch;
+
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An interval tree: key ranges ordered by their first key, and each node stores the highest range end of its subtree,
+ * so that subtrees that end before a key are skipped. Balanced as a treap: the shape is random, so clients can't choose
+ * ranges that make the tree deep. The results and their order don't depend on the shape.
+ *
+ * @param <T> the type of items that have a range
+ */
+final class IntervalTree<T extends RangeItem> {
+    private final RandomGenerator random;
+    private @Nullable Node<T> root;
+
+    IntervalTree(RandomGenerator random) {
+        this.random = random;
+    }
+
+    /** All items with the same range. */
+    private static final class Node<T extends RangeItem> {
+        final KeyRange range;
+        final int priority;
+        List<T> items;
+
+        @Nullable
+        Node<T> left;
+
+        @Nullable
+        Node<T> right;
+        /** The highest range end in this subtree; null if one is open-ended. */
+        @Nullable
+        Bytes maxEnd;
+
+        Node(KeyRange range, T item, int priority) {
+            this.range = range;
+            this.priority = priority;
+            this.items = List.of(item);
+            this.maxEnd = end();
+        }
+
+        @Nullable
+        Bytes end() {
+            return range.isOpenEnded() ? null : range.rangeEnd();
+        }
+
+        Node<T> withUpdatedEnd() {
+            maxEnd = max(end(), max(maxEndOf(left, end()), maxEndOf(right, end())));
+            return this;
+        }
+
+        private static @Nullable Bytes maxEndOf(@Nullable Node<?> branch, @Nullable Bytes defaultEnd) {
+            return branch == null ? defaultEnd : branch.maxEnd;
+        }
+
+        private static @Nullable Bytes max(@Nullable Bytes one, @Nullable Bytes other) {
+            if (one == null || other == null) {
+                return null;
+            }
+            return one.compareTo(other) >= 0 ? one : other;
+        }
+    }
+
+    boolean isEmpty() {
+        return root == null;
+    }
+
+    void add(T item) {
+        root = add(root, item);
+    }
+
+    private Node<T> add(@Nullable Node<T> node, T item) {
+        if (node == null) {
+            return new Node<>(item.range(), item, random.nextInt());
+        }
+        int order = compare(item.range(), node.range);
+        if (order == 0) {
+            node.items = CompactLists.with(node.items, item);
+            return node;
+        }
+        if (order < 0) {
+            Node<T> grown = add(node.left, item);
+            node.left = grown;
+            return grown.priority > node.priority ? rotateRight(node, grown) : node.withUpdatedEnd();
+        }
+        Node<T> grown = add(node.right, item);
+        node.right = grown;
+        return grown.priority > node.priority ? rotateLeft(node, grown) : node.withUpdatedEnd();
+    }
+
+    private static <T extends RangeItem> Node<T> rotateRight(Node<T> node, Node<T> child) {
+        node.left = child.right;
+        child.right = node.withUpdatedEnd();
+        return child.withUpdatedEnd();
+    }
+
+    private static <T extends RangeItem> Node<T> rotateLeft(Node<T> node, Node<T> child) {
+        node.right = child.left;
+        child.left = node.withUpdatedEnd();
+        return child.withUpdatedEnd();
+    }
+
+    /** If a range to the left ends after the key but begins after it, too, so do all ranges to the right. */
+    boolean covers(Bytes key) {
+        Node<T> node = root;
+        while (node != null && !node.range.contains(key)) {
+            Node<T> left = node.left;
+            node = left != null && (left.maxEnd == null || left.maxEnd.compareTo(key) > 0) ? left : node.right;
+        }
+        return node != null;
+    }
+
+    void remove(T item) {
+        root = remove(root, item);
+    }
+
+    private @Nullable Node<T> remove(@Nullable Node<T> node, T item) {
+        if (node == null) {
+            return null;
+        }
+        int order = compare(item.range(), node.range);
+        if (order == 0) {
+            List<T> rest = CompactLists.without(node.items, item);
+            if (rest == null) {
+                return join(node.left, node.right);
+            }
+            node.items = rest;
+            return node;
+        }
+        if (order < 0) {
+            node.left = remove(node.left, item);
+        } else {
+            node.right = remove(node.right, item);
+        }
+        return node.withUpdatedEnd();
+    }
+
+    private @Nullable Node<T> join(@Nullable Node<T> lower, @Nullable Node<T> upper) {
+        if (lower == null) {
+            return upper;
+        }
+        if (upper == null) {
+            return lower;
+        }
+        if (lower.priority > upper.priority) {
+            lower.right = join(lower.right, upper);
+            return lower.withUpdatedEnd();
+        }
+        upper.left = join(lower, upper.left);
+        return upper.withUpdatedEnd();
+    }
+
+    List<T> itemsOf(KeyRange range) {
+        Node<T> node = root;
+        while (node != null) {
+            int order = compare(range, node.range);
+            if (order == 0) {
+                return node.items;
+            }
+            node = order < 0 ? node.left : node.right;
+        }
+        return List.of();
+    }
+
+    void match(Bytes key, Consumer<? super T> visitor) {
+        match(root, key, visitor);
+    }
+
+    private void match(@Nullable Node<T> node, Bytes key, Consumer<? super T> visitor) {
+        if (node == null || !endsAfter(node.maxEnd, key)) {
+            return;
+        }
+        match(node.left, key, visitor);
+        if (node.range.key().compareTo(key) <= 0) {
+            if (endsAfter(node.end(), key)) {
+                node.items.forEach(visitor);
+            }
+            match(node.right, key, visitor);
+        }
+    }
+
+    private static boolean endsAfter(@Nullable Bytes end, Bytes key) {
+        return end == null || key.compareTo(end) < 0;
+    }
+
+    private static int compare(KeyRange one, KeyRange other) {
+        int byKey = one.key().compareTo(other.key());
+        return byKey != 0 ? byKey : one.rangeEnd().compareTo(other.rangeEnd());
+    }
+}

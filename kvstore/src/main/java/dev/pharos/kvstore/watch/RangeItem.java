@@ -1,0 +1,8 @@
+package dev.pharos.kvstore.watch;
+
+import dev.pharos.wire.value.KeyRange;
+
+/** An item with a key range that never changes. */
+public interface RangeItem {
+    KeyRange range();
+}

@@ -1,0 +1,238 @@
+package dev.pharos.kvstore.watch;
+
+import dev.pharos.formats.internal.Quota;
+import dev.pharos.kvstore.model.ChangeBatch;
+import dev.pharos.kvstore.model.Event;
+import dev.pharos.kvstore.watch.ChangeBatchQueue.PendingBatches;
+import dev.pharos.kvstore.watch.protocol.OpenWatches;
+import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
+import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
+import dev.pharos.kvstore.watch.protocol.WatchMetricsListener.Gauges;
+import dev.pharos.kvstore.watch.protocol.WatchSink;
+import dev.pharos.kvstore.watch.protocol.WatchSpec;
+import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
+import dev.pharos.raft.check.OwnerThread;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.value.Bytes;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.random.RandomGenerator;
+
+/**
+ * The watch engine of a member. Requests only record what is needed; {@link #turn} does the resulting work. Owned by
+ * the hub's thread.
+ *
+ * <p>Every watcher has a position: it has received all its events below that revision. Watchers at the same position
+ * form a group with one cursor, so that advancing it moves all of them. Each stream has a main group, which is nearly
+ * always synced. A watcher is in another group if it started in the past, or if the connection was full in the middle
+ * of a revision.
+ *
+ * <pre>
+ *             starts now, or at a future revision
+ *   created ----------------------------------------> main group, synced <----+
+ *      |                                                   |                  | caught up
+ *      | starts in the past              connection full,  v                  |
+ *      +-----------------> other group   missed changes  main group, unsynced-+
+ *                             |    ^                       |      |
+ *                             |    +---- undelivered ------+      |
+ *         reaches the main    |          in one revision          v
+ *         group: joins it     +-----------------------> canceled: compacted
+ * </pre>
+ *
+ * <p>Nothing is queued for a full connection: the missing events are read again later, from the recent events or the
+ * history.
+ */
+public final class WatchEngine {
+    private final OwnerThread owner = new OwnerThread("the watch engine");
+    private final EventFeed feed;
+    private final WatcherRegistry registry;
+    private final EventSender sender;
+    private final UnsyncedDelivery unsyncedDelivery;
+    private final SyncedDelivery syncedDelivery;
+    private final WatcherRegistration registration;
+    private final ProgressNotifier progress;
+    private final WatchMetricsListener metrics;
+    private long sentEvents;
+
+    private Gauges lastGauges = new Gauges(0, 0, 0, 0);
+
+    public WatchEngine(
+            AsyncHistoryReader history, WatchHubOptions options, RandomGenerator random, WatchMetricsListener metrics) {
+        this.feed = new EventFeed(
+                new RecentEvents(options.recentBytes(), history.revision()), history, options.readLimit());
+        this.registry = new WatcherRegistry(random);
+        this.sender = new EventSender(options.fragmentBytes());
+        this.unsyncedDelivery = new UnsyncedDelivery(feed, registry, sender);
+        this.syncedDelivery = new SyncedDelivery(feed, registry, sender, unsyncedDelivery);
+        this.registration = new WatcherRegistration(feed, registry, unsyncedDelivery, options.limits());
+        this.progress = new ProgressNotifier(feed, random, options.progressInterval());
+        this.metrics = metrics;
+    }
+
+    public WatchStreamState open(WatchSink sink, WatchStreamOptions options, long nowNanos) {
+        owner.check();
+        WatchStreamState stream = registry.open(sink, options, feed.dispatched() + 1);
+        progress.add(stream, nowNanos);
+        return stream;
+    }
+
+    public void create(WatchStreamState stream, WatchSpec spec) {
+        owner.check();
+        if (!stream.closed) {
+            registration.create(stream, spec);
+        }
+    }
+
+    /** Rejects a request to create a watch. */
+    public void reject(WatchStreamState stream, String reason) {
+        owner.check();
+        if (!stream.closed) {
+            registration.reject(stream, reason);
+        }
+    }
+
+    public void cancel(WatchStreamState stream, long watchId) {
+        owner.check();
+        if (!stream.closed) {
+            registration.cancel(stream, watchId);
+        }
+    }
+
+    public void requestProgress(WatchStreamState stream) {
+        notifyProgress(stream);
+        if (!stream.closed) {
+            stream.sink.requestDone();
+        }
+    }
+
+    /** Sends a progress notification that the client hasn't requested. */
+    public void notifyProgress(WatchStreamState stream) {
+        owner.check();
+        if (!stream.closed) {
+            progress.request(stream);
+        }
+    }
+
+    /** Whether a range with this key is watched. Watches of single keys don't count. */
+    public boolean isWatched(Bytes key) {
+        owner.check();
+        return registry.index.hasRangeWith(key);
+    }
+
+    public List<OpenWatches> listWatches() {
+        owner.check();
+        return registry.listWatches();
+    }
+
+    public int watchersOf(Quota.Subject subject) {
+        owner.check();
+        return registry.watchersOf(subject);
+    }
+
+    /** The connection is ready again. */
+    public void ready(WatchStreamState stream) {
+        owner.check();
+        unsyncedDelivery.enqueue(stream);
+    }
+
+    public void close(WatchStreamState stream) {
+        owner.check();
+        if (!stream.closed) {
+            progress.remove(stream);
+            registry.close(stream);
+        }
+    }
+
+    public void end(WatchStreamState stream, EtcdError why) {
+        owner.check();
+        if (!stream.closed) {
+            close(stream);
+            stream.sink.onEnd(why);
+        }
+    }
+
+    public void endAll(EtcdError why) {
+        List.copyOf(registry.streams).forEach(stream -> end(stream, why));
+    }
+
+    /** Ends the streams that require a leader. */
+    public void leaderLost() {
+        for (WatchStreamState stream : List.copyOf(registry.streams)) {
+            if (stream.options.leaderRequirement() == LeaderRequirement.NEEDED) {
+                end(stream, EtcdError.NO_LEADER);
+            }
+        }
+    }
+
+    public void addChanges(PendingBatches batches) {
+        owner.check();
+        if (batches.lostThrough() > feed.recent.newest()) {
+            feed.recent.reset(batches.lostThrough());
+        }
+        batches.batches().forEach(this::commit);
+    }
+
+    private void commit(ChangeBatch batch) {
+        long newest = feed.recent.newest();
+        if (batch.revision() <= newest) {
+            return;
+        }
+        List<Event> newEvents = batch.events();
+        if (!newEvents.isEmpty() && newEvents.get(0).revision() <= newest) {
+            newEvents = newEvents.stream()
+                    .filter(event -> event.revision() > newest)
+                    .toList();
+        } else if (!newEvents.isEmpty() && newEvents.get(0).revision() > newest + 1) {
+            // Every revision has an event, so some changes are missing here. They will be read from the history.
+            feed.recent.reset(newEvents.get(0).revision() - 1);
+        }
+        feed.recent.add(new ChangeBatch(batch.revision(), newEvents));
+    }
+
+    public void tick(long nowNanos) {
+        owner.check();
+        progress.tick(nowNanos);
+    }
+
+    /** Returns when {@link #tick} must be called next. */
+    public OptionalLong nextDeadline() {
+        return progress.nextDeadline();
+    }
+
+    /**
+     * Sends new events to synced watchers and a span to some unsynced ones. Returns whether there may be more to do
+     * immediately.
+     */
+    public boolean turn() {
+        owner.check();
+        syncedDelivery.run();
+        boolean more = unsyncedDelivery.run();
+        progress.answerReady();
+        report();
+        return more;
+    }
+
+    private void report() {
+        long sent = sender.drainSentCount();
+        if (sent > 0) {
+            sentEvents += sent;
+            metrics.eventsSent(sent);
+        }
+        Gauges now = gauges();
+        if (!now.equals(lastGauges)) {
+            lastGauges = now;
+            metrics.gauges(now);
+        }
+    }
+
+    /** Returns how many events all turns have sent. */
+    public long sentEvents() {
+        return sentEvents;
+    }
+
+    /** Returns the current values of the gauges. */
+    public Gauges gauges() {
+        return registry.gauges(feed.recent.eventsAfter(feed.dispatched()));
+    }
+}

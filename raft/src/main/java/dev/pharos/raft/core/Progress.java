@@ -1,0 +1,287 @@
+package dev.pharos.raft.core;
+
+import dev.pharos.raft.check.Invariant;
+import dev.pharos.raft.model.RaftOptions;
+import java.util.OptionalLong;
+
+/**
+ * What a leader knows about the log of one member, and what it may send next. Invariant: {@code match < next}. Not
+ * thread-safe.
+ *
+ * <pre>
+ *                 the member accepts
+ *      +-------+ ---------------------> +-----------+
+ *      | PROBE |                        | REPLICATE |
+ *      +-------+ <--------------------- +-----------+
+ *        |   ^    rejects, unreachable        |
+ *        |   |                                |
+ *        |   | sent, failed, or caught up     | the entries it needs were compacted
+ *        v   |                                v
+ *      +----------+                           |
+ *      | SNAPSHOT | <-------------------------+
+ *      +----------+
+ * </pre>
+ */
+public final class Progress {
+    /** About five minutes with the default election timeout. A member that is restarted or upgraded is back by then. */
+    private static final int TIMEOUT_CHECKS = 300;
+
+    private final InflightWindow inflight;
+    private ProgressMode mode = ProgressMode.PROBE;
+    /** The member's log is known to be equal to the leader's up to this index. */
+    private long match;
+    /** The index of the next entry to send. */
+    private long next;
+    /** The index of the last snapshot that was sent, whether it has arrived or not; 0 if it has failed. */
+    private long lastSnapshot;
+    /** Whether the member has responded since the last quorum check. */
+    private boolean recentlyActive;
+    /** The number of quorum checks since the member was last heard from. */
+    private int silentChecks;
+    /** In PROBE: whether a probe was sent and not answered. */
+    private boolean awaitingAnswer;
+    /** Whether entries for the member are being read from disk. Nothing else is sent to it meanwhile. */
+    private boolean recalling;
+    /** How much may still be read from disk for the member until the next grant. Negative if more was read. */
+    private long recallsGranted = Long.MAX_VALUE;
+    /** Whether the member seems to have missed something, so that an append must be sent even if it is empty. */
+    private boolean nudged;
+    /** The newest commit index that was sent with an append. */
+    private long commitSent;
+    /** The newest heartbeat round that the member has answered. */
+    private long answeredRound;
+
+    Progress(long next, RaftOptions.Flow flow) {
+        this.next = next;
+        this.inflight = new InflightWindow(flow.maxInflightMessages(), flow.maxInflightBytes());
+    }
+
+    public ProgressMode mode() {
+        return mode;
+    }
+
+    public long match() {
+        return match;
+    }
+
+    public long next() {
+        return next;
+    }
+
+    /** Returns the index of the snapshot that is being sent, or 0 if the mode isn't SNAPSHOT. */
+    public long pendingSnapshot() {
+        return mode == ProgressMode.SNAPSHOT ? lastSnapshot : 0;
+    }
+
+    public int appendsUnderWay() {
+        return inflight.size();
+    }
+
+    public long answeredRound() {
+        return answeredRound;
+    }
+
+    public boolean isRecentlyActive() {
+        return recentlyActive;
+    }
+
+    /** Returns whether the member has responded during the last election timeout or the one before. */
+    public boolean isWithinReach() {
+        return silentChecks <= 1;
+    }
+
+    void forgetActivity() {
+        silentChecks++;
+        recentlyActive = false;
+    }
+
+    /** Returns the next entry that the member will need, or empty if it has been silent for long. */
+    OptionalLong needs() {
+        return silentChecks <= TIMEOUT_CHECKS
+                ? OptionalLong.of((awaitsSnapshot() ? lastSnapshot : match) + 1)
+                : OptionalLong.empty();
+    }
+
+    public void heard() {
+        recentlyActive = true;
+        silentChecks = 0;
+    }
+
+    /** Returns whether the member hasn't confirmed the last snapshot yet. It will then need the entries after it. */
+    boolean awaitsSnapshot() {
+        return lastSnapshot > match;
+    }
+
+    /**
+     * Called if there is no suitable snapshot for the member yet. The leader tries again when it hears from the member.
+     */
+    public void snapshotMissing() {
+        probe();
+        awaitingAnswer = true;
+    }
+
+    /** Returns whether the next append may be sent now, with or without entries. */
+    public boolean maySend() {
+        if (recalling) {
+            return false;
+        }
+        return switch (mode) {
+            case PROBE -> !awaitingAnswer;
+            case REPLICATE -> !inflight.isFull();
+            case SNAPSHOT -> false;
+        };
+    }
+
+    /**
+     * Returns whether an append is due although no entries may be sent. It is a probe, announces a new commit index, or
+     * follows a lost append. The latter is sent even if the window is full. Otherwise, if all appends were lost, the
+     * window would stay full for ever.
+     */
+    public boolean needsEmptyAppend(long committed) {
+        if (recalling) {
+            return false;
+        }
+        return switch (mode) {
+            case PROBE -> !awaitingAnswer;
+            case REPLICATE -> nudged || (!inflight.isFull() && commitSent < committed);
+            case SNAPSHOT -> false;
+        };
+    }
+
+    /** Sets how much may be read from disk until the next grant. What was read beyond the last grant is subtracted. */
+    public void grantRecalls(long effort) {
+        recallsGranted = Math.min(recallsGranted, 0) + effort;
+    }
+
+    /** Returns whether entries may be read from disk before the next grant. */
+    public boolean mayRecall() {
+        return recallsGranted > 0;
+    }
+
+    /** Called when the next entries are being read from disk. */
+    public void startDiskRead() {
+        Invariant.check(maySend() && mayRecall(), "entries are read when they may be sent", next);
+        recalling = true;
+    }
+
+    /**
+     * Called when the read has ended.
+     *
+     * @param effort how much was read, or 0
+     */
+    public void recalled(long effort) {
+        recalling = false;
+        recallsGranted -= effort;
+    }
+
+    /** Called when an append with {@code count} entries from {@code next} on was sent. */
+    public void sent(int count, long bytes, long commit) {
+        Invariant.check(count == 0 || maySend(), "entries are sent only when they may be", next);
+        nudged = false;
+        commitSent = Math.max(commitSent, commit);
+        if (mode == ProgressMode.PROBE) {
+            awaitingAnswer = true;
+        } else if (count > 0) {
+            next += count;
+            inflight.add(next - 1, bytes);
+        }
+    }
+
+    /**
+     * Called when the member has confirmed that it has the leader's log up to {@code index}.
+     *
+     * @param firstHeld the first entry that the leader can still send
+     */
+    public void accepted(long index, long firstHeld) {
+        boolean news = index > match;
+        match = Math.max(match, index);
+        next = Math.max(next, index + 1);
+        switch (mode) {
+            case PROBE -> {
+                if (index == match) {
+                    replicate();
+                }
+            }
+            case REPLICATE -> inflight.freeThrough(index);
+            case SNAPSHOT -> {
+                if (news && match + 1 >= firstHeld) {
+                    replicate();
+                }
+            }
+        }
+    }
+
+    /**
+     * Called when the member has refused entries after {@code refused}.
+     *
+     * @param meeting the last index at which the two logs can agree
+     */
+    public void rejected(long refused, long meeting) {
+        if (mode == ProgressMode.REPLICATE) {
+            if (refused > match) {
+                probe();
+            }
+        } else if (mode == ProgressMode.PROBE && refused == next - 1) {
+            next = Math.max(Math.min(refused, meeting + 1), match + 1);
+            awaitingAnswer = false;
+        }
+    }
+
+    /**
+     * Called when the member has answered the heartbeats of {@code round}. A lost probe may then be repeated, and a
+     * lost append is detected.
+     */
+    public void answeredHeartbeat(long round, long lastIndex) {
+        heard();
+        answeredRound = Math.max(answeredRound, round);
+        awaitingAnswer = false;
+        if (match < lastIndex) {
+            nudged = true;
+        }
+    }
+
+    /** Called when messages to the member may have been lost. */
+    public void unreachable() {
+        if (mode == ProgressMode.REPLICATE) {
+            probe();
+        }
+    }
+
+    public void snapshotSent(long index) {
+        become(ProgressMode.SNAPSHOT);
+        lastSnapshot = index;
+    }
+
+    /** Called when the snapshot has arrived. The entries after it are sent as soon as the member responds. */
+    public void snapshotDelivered() {
+        if (mode == ProgressMode.SNAPSHOT) {
+            probe();
+            next = Math.max(next, lastSnapshot + 1);
+            awaitingAnswer = true;
+        }
+    }
+
+    public void snapshotFailed() {
+        if (mode == ProgressMode.SNAPSHOT) {
+            lastSnapshot = 0;
+            probe();
+            awaitingAnswer = true;
+        }
+    }
+
+    private void probe() {
+        become(ProgressMode.PROBE);
+        next = match + 1;
+    }
+
+    private void replicate() {
+        become(ProgressMode.REPLICATE);
+        next = match + 1;
+    }
+
+    private void become(ProgressMode newMode) {
+        mode = newMode;
+        awaitingAnswer = false;
+        inflight.clear();
+    }
+}

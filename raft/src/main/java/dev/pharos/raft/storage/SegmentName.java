@@ -1,0 +1,40 @@
+package dev.pharos.raft.storage;
+
+import dev.pharos.raft.storage.disk.Disk;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The file name of a segment: its sequence number and the first index that it may contain. */
+public record SegmentName(long sequence, long firstIndex) {
+    private static final String SUFFIX = ".wal";
+    private static final int DIGITS = 16;
+    private static final int LENGTH = DIGITS + 1 + DIGITS + SUFFIX.length();
+
+    /** Returns the parsed name, or empty if it isn't that of a segment. */
+    public static Optional<SegmentName> parse(String name) {
+        if (name.length() != LENGTH || name.charAt(DIGITS) != '-' || !name.endsWith(SUFFIX)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new SegmentName(
+                    Long.parseUnsignedLong(name, 0, DIGITS, 16),
+                    Long.parseUnsignedLong(name, DIGITS + 1, DIGITS + 1 + DIGITS, 16)));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns all segments in a directory, in no particular order. */
+    public static Stream<SegmentName> on(Disk disk) {
+        return disk.list().stream().flatMap(name -> parse(name).stream());
+    }
+
+    public String fileName() {
+        return String.format("%016x-%016x%s", sequence, firstIndex, SUFFIX);
+    }
+
+    @Override
+    public String toString() {
+        return fileName();
+    }
+}

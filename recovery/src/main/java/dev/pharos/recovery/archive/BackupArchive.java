@@ -1,0 +1,263 @@
+package dev.pharos.recovery.archive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pharos.runtime.process.RawProcessArguments;
+import dev.pharos.runtime.text.ByteText;
+import dev.pharos.wire.proto.pharospb.Changes;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+
+/**
+ * The files of a continuous backup. Thread-safe.
+ *
+ * <pre>
+ *   snapshots/SERIES_REVISION-TIME        what etcdctl snapshot save gets
+ *   changes/SERIES/REVISION-TIME-NUMBER   the changes up to there, as pharospb.Changes
+ *   latest                                the name of the newest of them, so that its loss is noticed
+ * </pre>
+ *
+ * A series begins with a snapshot. Its changes go on without a gap, also across its later snapshots, and may overlap.
+ */
+public final class BackupArchive implements AutoCloseable {
+    private static final String LATEST = "latest";
+
+    /** Far more than a backup writes, unless single values have that size. */
+    private static final int MAX_CHANGES_BYTES = 256 << 20;
+
+    private final ObjectStore store;
+    private final PieceCodec codec;
+    private final WorkFolder work;
+
+    private BackupArchive(ObjectStore store, PieceCodec codec, WorkFolder work) {
+        this.store = store;
+        this.codec = codec;
+        this.work = work;
+    }
+
+    /** Opens the archive in a place: a directory, or {@code s3://BUCKET/FOLDER}. */
+    public static BackupArchive open(
+            String place, Optional<Path> keyFile, Map<String, String> environment, WorkFolder work) throws IOException {
+        PieceCodec codec = new PieceCodec(keyFile);
+        if (place.startsWith(S3Store.SCHEME)) {
+            return new BackupArchive(new S3Store(ByteText.toUnicode(place), environment), codec, work);
+        }
+        if (place.contains("://") || place.startsWith("s3:") || Files.isRegularFile(RawProcessArguments.path(place))) {
+            throw new IllegalArgumentException("a backup is in a directory or at s3://BUCKET/FOLDER, not at " + place);
+        }
+        return new BackupArchive(new FolderStore(RawProcessArguments.path(place)), codec, work);
+    }
+
+    /**
+     * Returns the snapshots, series by series, from the oldest to the newest.
+     *
+     * @throws IllegalStateException if they are of several backups, since nothing tells which is the right one
+     */
+    public List<Piece> snapshots() throws IOException {
+        List<Piece> snapshots = list("snapshots", "");
+        Map<String, String> backups = new TreeMap<>();
+        snapshots.forEach(piece -> backups.put(
+                piece.backupId(),
+                "those with -" + piece.backupId() + " in their names have revision " + piece.revision()
+                        + " of the cluster " + Long.toHexString(piece.clusterId()) + ", at " + piece.time()));
+        if (backups.size() > 1) {
+            throw new IllegalStateException(this + " has snapshots of several backups: "
+                    + String.join("; ", backups.values()) + ". Move the foreign ones away");
+        }
+        return snapshots;
+    }
+
+    /** Returns the changes of a series that end at a revision or later, in order. */
+    public List<Piece> changes(String series, long fromRevision) throws IOException {
+        return list("changes/" + series, Piece.digits(fromRevision)).stream()
+                .sorted(Comparator.comparingLong(Piece::number))
+                .toList();
+    }
+
+    /** Returns the last of these changes that a snapshot leads to without a missing file, or the snapshot itself. */
+    public static Piece reach(Piece snapshot, List<Piece> changes) {
+        Piece last = snapshot;
+        for (int index = 0; index < changes.size(); index++) {
+            Piece piece = changes.get(index);
+            if (piece.revision() > snapshot.revision() || piece.time().isAfter(snapshot.time())) {
+                if (index > 0 && piece.number() > changes.get(index - 1).number() + 1) {
+                    break;
+                }
+                last = piece;
+            }
+        }
+        return last;
+    }
+
+    private List<Piece> list(String folder, String after) throws IOException {
+        return store.list(folder, after).stream()
+                .flatMap(name -> Piece.parse(folder + "/" + name).stream())
+                .toList();
+    }
+
+    /** Returns the piece that was written last; nothing if there is no note of it. */
+    public Optional<Piece> latest() throws IOException {
+        try {
+            return Piece.parse(new String(read(LATEST), UTF_8));
+        } catch (NoSuchFileException missing) {
+            return Optional.empty();
+        }
+    }
+
+    /** Reads a piece of changes. One that is missing counts as damaged. */
+    public Changes readChanges(Piece piece) throws IOException {
+        try {
+            return Changes.parseFrom(read(piece.name()));
+        } catch (NoSuchFileException missing) {
+            throw new DamagedPieceException(piece.name(), "is missing");
+        }
+    }
+
+    private byte[] read(String name) throws IOException {
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        try (InputStream in = store.read(name)) {
+            codec.decode(name, new ByteArrayInputStream(in.readNBytes(MAX_CHANGES_BYTES)), content, MAX_CHANGES_BYTES);
+        }
+        return content.toByteArray();
+    }
+
+    /**
+     * Fetches and checks a snapshot, and returns a temporary file with it.
+     *
+     * @param progress gets the number of bytes fetched so far
+     * @throws DamagedPieceException also if it is missing
+     */
+    public Path readSnapshot(Piece piece, LongConsumer progress) throws IOException {
+        Path encoded = work.newPath();
+        Path file = work.newPath();
+        try {
+            download(piece, encoded, progress);
+            try (InputStream in = new BufferedInputStream(Files.newInputStream(encoded));
+                    OutputStream out = Files.newOutputStream(file)) {
+                codec.decode(piece.name(), in, out, Long.MAX_VALUE);
+            }
+            return file;
+        } catch (IOException failure) {
+            Files.deleteIfExists(file);
+            throw failure;
+        } finally {
+            Files.deleteIfExists(encoded);
+        }
+    }
+
+    private void download(Piece piece, Path file, LongConsumer progress) throws IOException {
+        try (OutputStream out = Files.newOutputStream(file);
+                InputStream in = store.read(piece.name())) {
+            long bytes = 0;
+            for (byte[] block = in.readNBytes(1 << 20); block.length > 0; block = in.readNBytes(1 << 20)) {
+                out.write(block);
+                bytes += block.length;
+                progress.accept(bytes);
+            }
+        } catch (NoSuchFileException missing) {
+            throw new DamagedPieceException(piece.name(), "is missing");
+        }
+    }
+
+    public void writeSnapshot(Piece piece, Path file) throws IOException {
+        try (InputStream content = Files.newInputStream(file)) {
+            write(piece.name(), content);
+        }
+    }
+
+    /** Stores changes, and notes them as the latest piece. */
+    public void writeChanges(Piece piece, Changes changes) throws IOException {
+        write(piece.name(), changes.toByteString().newInput());
+        markLatest(piece);
+    }
+
+    public void markLatest(Piece piece) throws IOException {
+        write(LATEST, new ByteArrayInputStream(piece.name().getBytes(UTF_8)));
+    }
+
+    private void write(String name, InputStream content) throws IOException {
+        Path encoded = work.newPath();
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(encoded))) {
+            codec.encode(name, content, out);
+            store.write(name, encoded);
+        } finally {
+            Files.deleteIfExists(encoded);
+        }
+    }
+
+    /**
+     * Deletes what no restore within the retention needs. Changes go first, because only their snapshots lead to
+     * them.
+     *
+     * @param now the snapshots have the times of members, and one wrong clock must neither delete nor keep them all
+     * @return the number of deleted snapshots
+     */
+    public int deleteOlderThan(Duration retention, Instant now) throws IOException {
+        // Names begin with the time of a series, but only revisions never go back.
+        List<Piece> snapshots = snapshots().stream()
+                .sorted(Comparator.comparingLong(Piece::revision))
+                .toList();
+        if (snapshots.isEmpty()) {
+            return 0;
+        }
+        Instant time = Collections.min(
+                        List.of(now, snapshots.get(snapshots.size() - 1).time()))
+                .minus(retention);
+        int firstKept = 0;
+        for (int index = 0; index < snapshots.size(); index++) {
+            Instant taken = snapshots.get(index).time();
+            if (!taken.isAfter(time)) {
+                firstKept = index;
+            } else if (!taken.isAfter(now)) {
+                break;
+            }
+        }
+        List<Piece> old = snapshots.subList(0, firstKept);
+        for (String series : old.stream().map(Piece::series).distinct().toList()) {
+            Piece kept = snapshots.get(firstKept);
+            store.delete(changes(series, 0).stream()
+                    .filter(piece -> !series.equals(kept.series()) || piece.revision() < kept.revision())
+                    .map(Piece::name)
+                    .toList());
+        }
+        store.delete(old.stream().map(Piece::name).toList());
+        return old.size();
+    }
+
+    /** Deletes a series that should never have begun. */
+    public void deleteSeries(String series) throws IOException {
+        store.delete(changes(series, 0).stream().map(Piece::name).toList());
+        store.delete(snapshots().stream()
+                .filter(piece -> piece.series().equals(series))
+                .map(Piece::name)
+                .toList());
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+
+    /** Returns the place. */
+    @Override
+    public String toString() {
+        return store.toString();
+    }
+}

@@ -1,0 +1,75 @@
+package dev.pharos.recovery.archive;
+
+import dev.pharos.kvstore.datadir.DurableDirectories;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * A temporary directory that only its owner can enter. It holds whole stores, so those that killed processes have left
+ * are deleted when the next one is created.
+ */
+public final class WorkFolder implements AutoCloseable {
+    private static final String PREFIX = "pharos-work-";
+
+    private final Path path;
+    private final FileChannel lock;
+
+    private WorkFolder(Path path) throws IOException {
+        this.path = path;
+        // It gets its name only when it is locked.
+        Path draft = path.resolve("lock.new");
+        this.lock = FileChannel.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        lock.lock();
+        Files.move(draft, path.resolve("lock"));
+    }
+
+    /** Creates one in the directory that {@code TMPDIR} names, or else in that of the system. */
+    public static WorkFolder create(Map<String, String> environment) throws IOException {
+        String named = environment.getOrDefault("TMPDIR", "");
+        Path parent = Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);
+        WorkFolder created = new WorkFolder(Files.createTempDirectory(parent, PREFIX));
+        try (DirectoryStream<Path> others = Files.newDirectoryStream(parent, PREFIX + "*")) {
+            for (Path other : others) {
+                if (!other.equals(created.path)) {
+                    created.removeIfAbandoned(other);
+                }
+            }
+        }
+        return created;
+    }
+
+    private void removeIfAbandoned(Path other) {
+        try {
+            if (Files.getOwner(other, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(path))) {
+                try (FileChannel file = FileChannel.open(other.resolve("lock"), StandardOpenOption.WRITE)) {
+                    if (file.tryLock() != null) {
+                        DurableDirectories.remove(other);
+                    }
+                }
+            }
+        } catch (IOException | UncheckedIOException | OverlappingFileLockException inUse) {
+            // It is being created or deleted, or belongs to this process.
+        }
+    }
+
+    /** Returns a path in it that isn't in use. Thread-safe. */
+    public Path newPath() {
+        return path.resolve(UUID.randomUUID().toString());
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (lock) {
+            DurableDirectories.remove(path);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package dev.pharos.recovery.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pharos.kvstore.cluster.InitialCluster;
+import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.datadir.DurableDirectories;
+import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.datadir.RestoreOptions;
+import dev.pharos.recovery.datadir.SnapshotRestore;
+import dev.pharos.recovery.datadir.ToolLog;
+import dev.pharos.runtime.text.ProgressLine;
+import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.GoDuration;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Builds the data directories of a cluster that succeeds another one, for every restore and recovery. It has another
+ * ID, and begins at a revision that no cluster before it has used.
+ *
+ * @param database what all members get
+ * @param revision the first one of the new cluster
+ * @param token for {@code --initial-cluster-token}; it keeps former members out
+ */
+public record NewCluster(Path database, long revision, long keys, String token, Duration leaseWait) {
+    /** The step if the clock is of no use. No new cluster begins below it. */
+    static final long MIN_JUMP = 1_000_000_000;
+
+    private static final long MIN_CLOCK_LEAD = 1_000_000;
+
+    /** Writes the database. */
+    public static NewCluster of(StoreImage image, Duration leaseWait, WorkFolder work, ProgressLine progress)
+            throws IOException {
+        // Nobody knows how far the former cluster got, nor what was restored from this backup before. But no cluster
+        // makes a million revisions in a second, so the clock in microseconds is ahead of them all.
+        long clock = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        long known = Math.max(image.revision(), image.snapshot().revision());
+        long revision = clock > known + MIN_CLOCK_LEAD ? clock : known + MIN_JUMP;
+        Path database = work.newPath();
+        long keys = image.write(database, revision, leaseWait, progress);
+        return new NewCluster(database, revision, keys, "pharos-restored-" + revision, leaseWait);
+    }
+
+    /**
+     * Creates the data directory of one member. Its content appears as a whole.
+     *
+     * @param members as for {@code --initial-cluster}
+     */
+    public void writeMember(Path dataDir, Optional<Path> walDir, String name, String members, ProgressLine progress)
+            throws IOException {
+        DataDir draft = DataDir.at(dataDir.resolve(".restoring"), Optional.empty());
+        DurableDirectories.remove(draft.root());
+        DurableDirectories.createPrivate(dataDir);
+        PrintStream silent = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
+        SnapshotRestore.run(
+                database,
+                new RestoreOptions(
+                        draft.root(),
+                        Optional.empty(),
+                        name,
+                        members,
+                        token,
+                        peerUrls(members, name),
+                        RestoreOptions.HashCheck.SKIPPED,
+                        new RestoreOptions.Numbers(0, 0)),
+                new ToolLog(silent, Clock.systemUTC()), progress);
+        DurableFiles.replace(draft.leaseWait(), leaseWait.toMillis() + "\n");
+        if (walDir.isPresent()) {
+            // It may be a mount point.
+            DurableDirectories.copyFiles(draft.log(), walDir.get());
+            DurableDirectories.remove(draft.log());
+        }
+        DurableFiles.rename(draft.member(), DataDir.at(dataDir, walDir).member());
+        DurableDirectories.remove(draft.root());
+    }
+
+    /** Returns the peer URLs of one of the members, separated by commas. */
+    public static String peerUrls(String members, String name) {
+        return InitialCluster.parse(members).members().getOrDefault(name, List.of()).stream()
+                .map(Object::toString)
+                .collect(Collectors.joining(","));
+    }
+
+    /** Says what clients will notice. */
+    public String consequences() {
+        return "The cluster goes on at revision " + revision + ", so fencing tokens grow and watches start again.\n"
+                + "All leases from before have ended. Locks and instances whose TTL is longer than "
+                + GoDuration.format(leaseWait) + " stay listed for one more TTL, even if their owners are gone."
+                + (leaseWait.isZero()
+                        ? ""
+                        : " So that their holders notice that first, the members wait for "
+                                + GoDuration.format(leaseWait) + " before they serve.")
+                + "\n";
+    }
+
+    /** Says how further members join one with this entry of {@code --initial-cluster}. */
+    public static String howToGrow(String member) {
+        return "When it serves, start each further member on an empty data directory, with its usual flags and:\n"
+                + "  --auto-join --initial-cluster-state existing --initial-cluster " + member + ",NAME=ITS-PEER-URL\n";
+    }
+}

@@ -1,0 +1,166 @@
+package dev.pharos.recovery.datadir;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pharos.kvstore.bbolt.BoltDatabase;
+import dev.pharos.kvstore.bbolt.BucketRows;
+import dev.pharos.kvstore.bbolt.InMemoryBucket;
+import dev.pharos.recovery.datadir.ToolLog.Fields;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.text.GoStringLiterals;
+import dev.pharos.runtime.text.ProgressLine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Converts the data directory of a stopped etcd for the release before or after its own. */
+public final class StorageMigration {
+    private static final String CALLER = "schema/migration";
+    private static final StorageVersion OLDEST = StorageVersion.LAST_UNWRITTEN;
+    private static final StorageVersion NEWEST = new StorageVersion(3, 6);
+
+    private final MemberDataDir directory;
+    private final StorageVersion target;
+    private final Force force;
+    private final ProgressLine progress;
+    private final ToolLog log;
+
+    /** Whether to change the storage version even if the migration is refused. */
+    public enum Force {
+        NEVER,
+        IF_REFUSED
+    }
+
+    private StorageMigration(MemberDataDir directory, StorageVersion target, Force force, ToolLog log, ProgressLine progress) {
+        this.directory = directory;
+        this.target = target;
+        this.force = force;
+        this.progress = progress;
+        this.log = log;
+    }
+
+    /**
+     * Migrates the data directory.
+     *
+     * @param target the release, as {@code X.Y}
+     * @throws ExitException if that fails; nothing is changed
+     */
+    public static void run(Path dataDir, String target, Force force, ToolLog log, ProgressLine progress) {
+        StorageVersion version = parse(target);
+        MemberDataDir directory = MemberDataDir.at(dataDir);
+        if (directory.owner() == MemberDataDir.Owner.PHAROS) {
+            rejectPharos(dataDir, version, log);
+            return;
+        }
+        try {
+            directory.runLocked(new StorageMigration(directory, version, force, log, progress)::run);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private static StorageVersion parse(String target) {
+        if (target.chars().filter(each -> each == '.').count() != 1) {
+            throw ExitException.badArguments(
+                    "wrong target version format, expected \"X.Y\", got " + GoStringLiterals.quote(target));
+        }
+        StorageVersion version = StorageVersion.parse(target)
+                .orElseThrow(
+                        () -> ExitException.badArguments("failed to parse target version: strconv.ParseInt: parsing "
+                                + GoStringLiterals.quote(invalidNumber(target)) + ": invalid syntax"));
+        if (version.compareTo(OLDEST) < 0) {
+            throw ExitException.badArguments(
+                    "target version \"" + version + "\" not supported. Minimal \"" + OLDEST + "\"");
+        }
+        return version;
+    }
+
+    private static String invalidNumber(String target) {
+        int dot = target.indexOf('.');
+        String major = target.substring(0, dot);
+        return major.matches("\\d+") ? target.substring(dot + 1) : major;
+    }
+
+    /** A member of Pharos has its own storage, which no release of etcd reads. */
+    private static void rejectPharos(Path dataDir, StorageVersion version, ToolLog log) {
+        if (!version.equals(NEWEST)) {
+            throw ExitException.error(dataDir + " is the data directory of a member of Pharos, which etcd cannot read;"
+                    + " save a snapshot and restore it instead");
+        }
+        log.info(CALLER, "storage version up-to-date", version(version));
+    }
+
+    private static Fields version(StorageVersion version) {
+        return new Fields().with("storage-version", version);
+    }
+
+    private void run() throws IOException {
+        Optional<StorageVersion> needed = WalVersionDetector.requiredVersion(directory.wal());
+        StorageVersion present = DatabaseFileReader.read(directory.database(), this::present);
+        if (present.equals(target)) {
+            log.info(CALLER, "storage version up-to-date", version(present));
+            return;
+        }
+        Optional<String> refusal = refusal(present, needed);
+        if (refusal.isPresent() && force == Force.NEVER) {
+            throw ExitException.error(refusal.get());
+        }
+        refusal.ifPresent(reason ->
+                log.info(CALLER, "normal migrate failed, trying with force", new Fields().with("error", reason)));
+        DatabaseRewrite.run(directory.database(), this::migrated, progress);
+        if (refusal.isEmpty()) {
+            log.info(CALLER, "updated storage version", new Fields().with("new-storage-version", target.text()));
+        } else if (target.isWritten()) {
+            log.warn(CALLER, "forcefully set storage version", version(target));
+        } else {
+            log.warn(CALLER, "forcefully cleared storage version", new Fields());
+        }
+    }
+
+    private StorageVersion present(BoltDatabase db) {
+        Optional<StorageVersion> written = StorageVersion.read(db).flatMap(StorageVersion::parse);
+        if (written.isEmpty() && db.get("meta", "term".getBytes(UTF_8)).isEmpty()) {
+            log.error(
+                    CALLER,
+                    "failed to detect storage version. Please make sure you are using data dir from etcd v3.5 and"
+                            + " older",
+                    new Fields());
+            throw ExitException.error("missing term information");
+        }
+        return written.orElse(StorageVersion.LAST_UNWRITTEN);
+    }
+
+    private Optional<String> refusal(StorageVersion present, Optional<StorageVersion> needed) {
+        if (present.major() != target.major()) {
+            log.error(
+                    CALLER,
+                    "Changing major storage version is not supported",
+                    new Fields().with("storage-version", present.text()).with("target-storage-version", target.text()));
+            return Optional.of("cannot create migration plan: changing major storage version is not supported");
+        }
+        StorageVersion highest = present.compareTo(target) > 0 ? present : target;
+        if (highest.compareTo(NEWEST) > 0) {
+            return Optional.of("cannot create migration plan: version \"" + highest.text() + "\" is not supported");
+        }
+        return needed.filter(min -> target.compareTo(min) < 0)
+                .map(min -> "cannot downgrade storage, WAL contains newer entries, as the target version ("
+                        + target.text() + ") is lower than the version (" + min.text() + ") detected from WAL logs");
+    }
+
+    private List<BucketRows> migrated(BoltDatabase db) {
+        Map<String, byte[]> meta = DatabaseFileReader.rows(db, "meta");
+        if (target.isWritten()) {
+            meta.put(StorageVersion.ROW, target.text().getBytes(UTF_8));
+        } else {
+            meta.remove(StorageVersion.ROW);
+        }
+        List<BucketRows> buckets = new ArrayList<>();
+        db.buckets().stream().filter(bucket -> !bucket.name().equals("meta")).forEach(buckets::add);
+        buckets.add(new InMemoryBucket("meta", meta));
+        return buckets;
+    }
+}

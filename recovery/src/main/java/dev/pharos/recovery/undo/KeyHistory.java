@@ -1,0 +1,261 @@
+package dev.pharos.recovery.undo;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.client.internal.channel.RequestStream;
+import dev.pharos.client.internal.channel.StreamListener;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.kvstore.backup.UndoPlan;
+import dev.pharos.recovery.backup.ClusterAccess;
+import dev.pharos.recovery.backup.Moment;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
+import dev.pharos.wire.proto.etcdserverpb.WatchProgressRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import dev.pharos.wire.proto.mvccpb.Event;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/**
+ * The past changes of a key range, and their times. All methods block.
+ *
+ * @param present the last revision that is read
+ */
+public record KeyHistory(ClusterAccess cluster, Timeline timeline, KeyRange range, long present) {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration MIN_TIMEOUT = Duration.ofMinutes(1);
+    private static final long NO_WATCH = -1;
+
+    /** Before 3.4.25, etcd reports progress while a watch still catches up, so one report does not prove the end. */
+    private static final int REPORTS_OF_ETCD = 10;
+
+    /** Asks a member for the times of revisions. Throws an {@link ExitException} if the server is not Pharos. */
+    public interface Timeline {
+        JsonObject get(String page, Map<String, String> parameters) throws InterruptedException;
+    }
+
+    /**
+     * Passes on all events after a revision, with their previous values. Puts that change neither the value nor the
+     * lease are included.
+     *
+     * @return the oldest revision whose state is still available, if the history after {@code revision} is compacted.
+     *     The events may then be incomplete.
+     */
+    OptionalLong read(long revision, Consumer<Event> events) throws InterruptedException {
+        if (revision >= present) {
+            return OptionalLong.empty();
+        }
+        OptionalLong compacted = watch(revision, events);
+        // A watch may start at the compact revision, but the events of that revision have lost their previous values.
+        return compacted.isPresent() || new KeyPages(cluster, range, revision).isAvailable()
+                ? compacted
+                : OptionalLong.of(revision + 1);
+    }
+
+    private OptionalLong watch(long revision, Consumer<Event> events) throws InterruptedException {
+        int neededReports = isPharos() ? 1 : REPORTS_OF_ETCD;
+        Responses responses = new Responses();
+        var channel = cluster.client().rpc().channel();
+        try (RequestStream<WatchRequest> stream =
+                channel.open(WatchGrpc.getWatchMethod(), responses, LeaderRequirement.REQUIRED)) {
+            stream.send(watchAfter(revision));
+            for (int reports = 0; reports < neededReports; ) {
+                WatchResponse response =
+                        responses.next(stream, Collections.max(List.of(MIN_TIMEOUT, cluster.timeout())));
+                if (response.getCompactRevision() != 0) {
+                    return OptionalLong.of(response.getCompactRevision());
+                }
+                if (response.getCanceled()) {
+                    throw ExitException.error("cannot read the history of the prefix: " + response.getCancelReason());
+                }
+                for (Event event : response.getEventsList()) {
+                    if (event.getKv().getModRevision() > present) {
+                        return OptionalLong.empty();
+                    }
+                    events.accept(event);
+                }
+                boolean isComplete = response.getWatchId() == NO_WATCH
+                        && response.getHeader().getRevision() >= present;
+                reports = isComplete ? reports + 1 : 0;
+            }
+            return OptionalLong.empty();
+        }
+    }
+
+    private boolean isPharos() throws InterruptedException {
+        try {
+            JsonObject unused = timeline.get("moment", Map.of());
+            return true;
+        } catch (ExitException noMember) {
+            return false;
+        }
+    }
+
+    private WatchRequest watchAfter(long revision) {
+        return WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder()
+                        .setKey(range.key().toByteString())
+                        .setRangeEnd(range.rangeEnd().toByteString())
+                        .setStartRevision(revision + 1)
+                        .setPrevKv(true)
+                        .setFragment(true))
+                .build();
+    }
+
+    /** Returns which keys some revisions changed, and which of them were written again. Empty if that is compacted. */
+    public Optional<UndoPlan.Change> changeOf(Revisions revisions) throws InterruptedException {
+        Set<ByteString> changed = new HashSet<>();
+        Set<ByteString> writtenLater = new HashSet<>();
+        Set<ByteString> writtenBetween = new HashSet<>();
+        Set<ByteString> deleted = new HashSet<>();
+        OptionalLong compacted = read(revisions.first() - 1, event -> {
+            ByteString key = event.getKv().getKey();
+            boolean isEffective = !UndoPlan.isSame(event.getPrevKv(), event.getKv());
+            if (!revisions.contains(event.getKv().getModRevision())) {
+                if (changed.contains(key)) {
+                    writtenLater.add(key);
+                }
+                if (isEffective && event.getKv().getModRevision() < revisions.last()) {
+                    writtenBetween.add(key);
+                }
+            } else if (isEffective) {
+                if (writtenBetween.contains(key)) {
+                    throw new IllegalStateException("nothing was changed: a revision that is not in the list wrote "
+                            + key.toStringUtf8() + " before revision "
+                            + event.getKv().getModRevision() + " did. Revert one range at a time, the newest first");
+                }
+                changed.add(key);
+                if (isPermanentDeletion(event)) {
+                    deleted.add(key);
+                }
+            }
+        });
+        if (compacted.isEmpty() && changed.isEmpty()) {
+            throw ExitException.error("revision " + revisions + " changed no key with this prefix; to list the"
+                    + " changes, leave out --revision");
+        }
+        return compacted.isPresent()
+                ? Optional.empty()
+                : Optional.of(new UndoPlan.Change(changed::contains, writtenLater::contains, deleted));
+    }
+
+    static boolean isPermanentDeletion(Event event) {
+        return event.getType() == Event.EventType.DELETE && event.getPrevKv().getLease() == 0;
+    }
+
+    /** Returns whether a key is now as it was at a revision; false if that revision is compacted. */
+    public boolean isUnchangedSince(long revision, ByteString key) {
+        KeyRange single = KeyRange.single(Bytes.fromByteString(key));
+        KeyPages then = new KeyPages(cluster, single, revision);
+        return then.isAvailable()
+                && UndoPlan.differences(then, new KeyPages(cluster, single, present))
+                        .isEmpty();
+    }
+
+    /** Returns the revision that the cluster had at a moment. */
+    public long revisionAt(Moment moment) throws InterruptedException {
+        if (moment instanceof Moment.Revision revision) {
+            return revision.number();
+        }
+        try {
+            return timeline.get("moment", Map.of("time", moment.toString(), "exact", "true"))
+                    .getAsJsonObject("past")
+                    .get("revision")
+                    .getAsLong();
+        } catch (ExitException noMember) {
+            throw ExitException.error("only members of Pharos know the times of revisions; give a revision");
+        } catch (IllegalArgumentException unknown) {
+            throw ExitException.error(unknown.getMessage() + ". If a backup has that moment, add --from");
+        }
+    }
+
+    /** Returns the revision of a moment, or the first revision if the server does not know the moment. */
+    public long revisionAtOrBefore(Moment moment) throws InterruptedException {
+        try {
+            return revisionAt(moment);
+        } catch (ExitException unknown) {
+            return 1;
+        }
+    }
+
+    /** Returns a function from the revisions after this one to their times, as far as the server knows them. */
+    LongFunction<Optional<Instant>> timesAfter(long revision) throws InterruptedException {
+        NavigableMap<Long, Optional<Instant>> byLastRevision = new TreeMap<>();
+        try {
+            for (long after = revision; after < present; after = byLastRevision.lastKey()) {
+                var periods =
+                        timeline.get("times", Map.of("after", Long.toString(after))).getAsJsonArray("periods");
+                if (periods.isEmpty()) {
+                    break;
+                }
+                for (JsonElement each : periods) {
+                    JsonObject period = each.getAsJsonObject();
+                    byLastRevision.put(
+                            period.get("revision").getAsLong(),
+                            Optional.ofNullable(period.get("time"))
+                                    .map(time -> Instant.ofEpochMilli(time.getAsLong())));
+                }
+            }
+        } catch (ExitException noMember) {
+            // The list is useful without times, too.
+        }
+        return wanted ->
+                Optional.ofNullable(byLastRevision.ceilingEntry(wanted)).flatMap(Map.Entry::getValue);
+    }
+
+    /** Receives one response at a time, so that a long history needs little memory. */
+    private static final class Responses implements StreamListener<WatchResponse> {
+        private final BlockingQueue<Supplier<WatchResponse>> received = new LinkedBlockingQueue<>();
+
+        @Override
+        public void onMessage(WatchResponse response) {
+            received.add(() -> response);
+        }
+
+        @Override
+        public void onEnd(Optional<CallFailedException> failure) {
+            received.add(() -> {
+                throw failure.isPresent()
+                        ? failure.get().rethrown()
+                        : ExitException.error("the server closed the connection while it sent the history; try again");
+            });
+        }
+
+        /** Waits for a response. While none arrives, it asks the server whether the history is complete. */
+        WatchResponse next(RequestStream<WatchRequest> stream, Duration timeout) throws InterruptedException {
+            stream.request(1);
+            for (long poll = 0; poll < timeout.dividedBy(POLL_INTERVAL); poll++) {
+                Supplier<WatchResponse> response = received.poll(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                if (response != null) {
+                    return response.get();
+                }
+                stream.send(WatchRequest.newBuilder()
+                        .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                        .build());
+            }
+            throw ExitException.error("the server sent no history for " + timeout.toSeconds()
+                    + " seconds; try again with a longer --command-timeout");
+        }
+    }
+}

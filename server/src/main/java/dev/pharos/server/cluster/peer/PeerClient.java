@@ -1,0 +1,296 @@
+package dev.pharos.server.cluster.peer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.cluster.MemberJson;
+import dev.pharos.server.network.tls.TlsContext;
+import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.pharos.wire.proto.leasepb.LeaseInternalRequest;
+import dev.pharos.wire.proto.leasepb.LeaseInternalResponse;
+import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
+import dev.pharos.wire.proto.pharospb.IsWatchedResponse;
+import dev.pharos.wire.proto.pharospb.RenewalBatch;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * HTTP client for the API that members offer each other. If a member has several peer URLs, they are tried in turn
+ * until one responds. Every future completes within a bounded time. It fails with {@link PeerRejectedException} if a
+ * member rejected the request, and with {@link PeerUnreachableException} if none responded. Thread-safe.
+ */
+public final class PeerClient implements AutoCloseable {
+    /** Where a member serves its report for the console. etcd lacks this path and the next three. */
+    public static final String REPORT_PATH = "/members/report";
+
+    public static final String USAGE_PATH = "/members/usage/";
+    public static final String WATCHED_PATH = "/members/watched";
+
+    public static final String RENEWALS_PATH = "/members/renewals";
+
+    private static final String PROTOBUF = "application/protobuf";
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
+    private static final int THREADS = 2;
+    private static final int OK = 200;
+
+    private final ExecutorService threads;
+    private final HttpClient http;
+    private final Duration timeout;
+
+    /** @param timeout for one request to one URL */
+    public PeerClient(Duration timeout, TlsContext tls) {
+        ThreadFactory threadFactory = task -> {
+            Thread thread = new Thread(task, "peer-questions");
+            thread.setDaemon(true);
+            return thread;
+        };
+        // The queue is bounded by the number of open requests, which the callers limit.
+        this.threads = new ThreadPoolExecutor(
+                THREADS, THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threadFactory);
+        ((ThreadPoolExecutor) threads).allowCoreThreadTimeOut(true);
+        this.timeout = timeout;
+        this.http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .followRedirects(HttpClient.Redirect.NEVER)
+                .sslContext(tls.clientContext())
+                .sslParameters(tls.clientParameters())
+                .executor(threads)
+                .build();
+    }
+
+    /** Like {@link #members}, for a new member that can't start without them. Its first TLS handshake takes seconds. */
+    public CompletableFuture<RemoteCluster> membersToJoin(List<String> peerUrls) {
+        return members(peerUrls, JOIN_TIMEOUT);
+    }
+
+    /** Fetches the members of a cluster from the first URL that responds. */
+    public CompletableFuture<RemoteCluster> members(List<String> peerUrls) {
+        return members(peerUrls, timeout);
+    }
+
+    private CompletableFuture<RemoteCluster> members(List<String> peerUrls, Duration timeoutPerUrl) {
+        return tryInTurn(
+                peerUrls,
+                url -> send(request(url + "/members").timeout(timeoutPerUrl).GET())
+                        .thenApply(PeerClient::toRemoteCluster));
+    }
+
+    /** Fetches the server version of a member, {@code X.Y.Z}. */
+    public CompletableFuture<String> version(ClusterMember member) {
+        return fetchVersion(member, "etcdserver");
+    }
+
+    /** Fetches the cluster version from a member, {@code X.Y.Z}; any other text while there is none. */
+    public CompletableFuture<String> clusterVersion(ClusterMember member) {
+        return fetchVersion(member, "etcdcluster");
+    }
+
+    private CompletableFuture<String> fetchVersion(ClusterMember member, String field) {
+        return tryInTurn(
+                member.peerUrls(),
+                url -> get(url + "/version")
+                        .thenApply(response -> parseJson(
+                                response,
+                                body -> body.getAsJsonObject().get(field).getAsString())));
+    }
+
+    /** Fetches what a member reports for the console, as JSON. Members of etcd reject this request. */
+    public CompletableFuture<String> report(ClusterMember member) {
+        return fetchText(member, REPORT_PATH);
+    }
+
+    /** Fetches who has used a member in the last minute or hour, as JSON. Members of etcd reject this request. */
+    public CompletableFuture<String> usage(ClusterMember member, String window) {
+        return fetchText(member, USAGE_PATH + window);
+    }
+
+    private CompletableFuture<String> fetchText(ClusterMember member, String path) {
+        return tryInTurn(
+                member.peerUrls(), url -> get(url + path).thenApply(response -> new String(response.body(), UTF_8)));
+    }
+
+    /** Asks the leader to promote a learner to a voting member. */
+    public CompletableFuture<List<ClusterMember>> promote(ClusterMember leader, long learner, String token) {
+        String path = "/members/promote/" + Long.toUnsignedString(learner);
+        return tryInTurn(
+                leader.peerUrls(),
+                url -> send(request(url + path).header("Authorization", token).POST(BodyPublishers.noBody()))
+                        .thenApply(response -> parseJson(response, PeerClient::members)));
+    }
+
+    /** Asks the leader to renew a lease. */
+    public CompletableFuture<LeaseKeepAliveResponse> renew(ClusterMember leader, long lease) {
+        LeaseKeepAliveRequest request =
+                LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+        return tryInTurn(leader.peerUrls(), url -> post(url + "/leases", request, LeaseKeepAliveResponse.parser()));
+    }
+
+    /** Asks the leader to renew several leases, and returns a result for each. */
+    public CompletableFuture<List<Long>> renewAll(ClusterMember leader, List<Long> leases) {
+        RenewalBatch request = RenewalBatch.newBuilder().addAllValues(leases).build();
+        return tryInTurn(leader.peerUrls(), url -> post(url + RENEWALS_PATH, request, RenewalBatch.parser()))
+                .thenApply(response -> {
+                    if (response.getValuesCount() != leases.size()) {
+                        throw new PeerUnreachableException("the response is for another number of leases");
+                    }
+                    return response.getValuesList();
+                });
+    }
+
+    /** Asks a member whether one of its clients watches a range with a key. */
+    public CompletableFuture<Boolean> isWatched(ClusterMember member, IsWatchedRequest request) {
+        return tryInTurn(member.peerUrls(), url -> post(url + WATCHED_PATH, request, IsWatchedResponse.parser()))
+                .thenApply(IsWatchedResponse::getWatched);
+    }
+
+    /** Asks the leader for the remaining TTL of a lease. */
+    public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(ClusterMember leader, LeaseTimeToLiveRequest request) {
+        LeaseInternalRequest envelope = LeaseInternalRequest.newBuilder()
+                .setLeaseTimeToLiveRequest(request)
+                .build();
+        return tryInTurn(
+                        leader.peerUrls(),
+                        url -> post(url + "/leases/internal", envelope, LeaseInternalResponse.parser()))
+                .thenApply(LeaseInternalResponse::getLeaseTimeToLiveResponse);
+    }
+
+    /**
+     * A request for a member's hash.
+     *
+     * @param timeout for one URL; longer than usual, because the member may have to read its whole store
+     */
+    public record PeerHashRequest(long clusterId, long revision, Duration timeout) {}
+
+    /** Fetches the hash of a member's data at a revision. */
+    public CompletableFuture<PeerHashResponse> hashKv(ClusterMember member, PeerHashRequest request) {
+        JsonObject body = new JsonObject();
+        body.addProperty("revision", request.revision());
+        return tryInTurn(
+                member.peerUrls(),
+                url -> send(request(url + "/members/hashkv")
+                                .timeout(request.timeout())
+                                .header("X-Etcd-Cluster-ID", Long.toHexString(request.clusterId()))
+                                .header("Content-Type", "application/json")
+                                .method("GET", BodyPublishers.ofString(body.toString())))
+                        .thenApply(response -> parseJson(response, PeerHashResponse::read)));
+    }
+
+    private HttpRequest.Builder request(String url) {
+        return HttpRequest.newBuilder(URI.create(url)).timeout(timeout);
+    }
+
+    private CompletableFuture<HttpResponse<byte[]>> get(String url) {
+        return send(request(url).GET());
+    }
+
+    private <T> CompletableFuture<T> post(String url, Message message, Parser<T> parser) {
+        return send(request(url)
+                        .header("Content-Type", PROTOBUF)
+                        .POST(BodyPublishers.ofByteArray(message.toByteArray())))
+                .thenApply(response -> parseProtobuf(response, parser));
+    }
+
+    private CompletableFuture<HttpResponse<byte[]>> send(HttpRequest.Builder request) {
+        return http.sendAsync(request.build(), BodyHandlers.ofByteArray()).thenApply(PeerClient::requireOk);
+    }
+
+    private static HttpResponse<byte[]> requireOk(HttpResponse<byte[]> response) {
+        if (response.statusCode() != OK) {
+            throw new PeerRejectedException(response.statusCode(), new String(response.body(), UTF_8));
+        }
+        return response;
+    }
+
+    /** Tries the URLs in turn. A request that one URL rejected isn't sent to the others. */
+    private static <T> CompletableFuture<T> tryInTurn(
+            List<String> urls, Function<String, CompletableFuture<T>> request) {
+        CompletableFuture<T> result =
+                CompletableFuture.failedFuture(new PeerUnreachableException("no peer URL responds: " + urls));
+        for (String url : urls) {
+            result = result.exceptionallyCompose(failure -> CompletionCause.of(failure) instanceof PeerRejectedException
+                    ? CompletableFuture.failedFuture(CompletionCause.of(failure))
+                    : attempt(url, request));
+        }
+        return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                CompletionCause.of(failure) instanceof PeerRejectedException
+                        ? CompletionCause.of(failure)
+                        : new PeerUnreachableException(
+                                "no response from " + urls + ": " + CompletionCause.of(failure))));
+    }
+
+    private static <T> CompletableFuture<T> attempt(String url, Function<String, CompletableFuture<T>> request) {
+        try {
+            return request.apply(url);
+        } catch (RuntimeException invalidUrl) {
+            return CompletableFuture.failedFuture(invalidUrl);
+        }
+    }
+
+    private static RemoteCluster toRemoteCluster(HttpResponse<byte[]> response) {
+        String id = response.headers().firstValue("X-Etcd-Cluster-ID").orElse("");
+        try {
+            return new RemoteCluster(Long.parseUnsignedLong(id, 16), parseJson(response, PeerClient::members));
+        } catch (NumberFormatException malformed) {
+            throw new PeerUnreachableException("the response has no valid cluster ID: \"" + id + "\"");
+        }
+    }
+
+    private static List<ClusterMember> members(JsonElement body) {
+        List<ClusterMember> members = new ArrayList<>();
+        for (JsonElement each : body instanceof JsonArray array ? array : new JsonArray()) {
+            members.add(MemberJson.read(each.toString()));
+        }
+        return members;
+    }
+
+    private static <T> T parseJson(HttpResponse<byte[]> response, Function<JsonElement, T> reader) {
+        String body = new String(response.body(), UTF_8);
+        try {
+            return reader.apply(JsonParser.parseString(body));
+        } catch (JsonParseException
+                | IllegalArgumentException
+                | IllegalStateException
+                | NullPointerException malformed) {
+            throw new PeerUnreachableException("the response is malformed: " + body);
+        }
+    }
+
+    private static <T> T parseProtobuf(HttpResponse<byte[]> response, Parser<T> parser) {
+        try {
+            return parser.parseFrom(response.body());
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new PeerUnreachableException("the response is malformed: " + malformed.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

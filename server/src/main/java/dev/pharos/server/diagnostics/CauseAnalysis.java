@@ -1,0 +1,168 @@
+package dev.pharos.server.diagnostics;
+
+import dev.pharos.formats.internal.Quota;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.kvstore.quota.TenantQuotas;
+import dev.pharos.runtime.text.TerminalText;
+import dev.pharos.server.observation.usage.TrafficMeter.Window;
+import dev.pharos.server.observation.usage.Usage;
+import dev.pharos.server.observation.usage.UsageTable;
+import dev.pharos.server.observation.usage.UsageTable.Dimension;
+import dev.pharos.server.observation.usage.UsageTable.Measure;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the clients that cause a problem, and the quota that would stop them. The result names users and keys, so only
+ * the role root may see it. An instance serves one diagnosis and is not thread-safe.
+ */
+public final class CauseAnalysis {
+    private static final Map<ProblemKind, Cause> CAUSES = Map.of(
+            ProblemKind.ALARM_NOSPACE, new Cause(Window.HOUR, Measure.BYTES_WRITTEN, "KiB in an hour"),
+            ProblemKind.QUOTA_NEARLY_FULL, new Cause(Window.HOUR, Measure.BYTES_WRITTEN, "KiB in an hour"),
+            ProblemKind.MEMORY_NEARLY_FULL, new Cause(Window.HOUR, Measure.WRITES, "writes in an hour"),
+            ProblemKind.CALLS_REFUSED, new Cause(Window.MINUTE, Measure.REFUSED, "refused calls"),
+            ProblemKind.STORE_FILLING, new Cause(Window.MINUTE, Measure.BYTES_WRITTEN, "KiB in a minute"),
+            ProblemKind.LEASES_LEAK, new Cause(Window.MINUTE, Measure.UNUSED_LEASES, "leases without keys"),
+            ProblemKind.HOT_KEY, new Cause(Window.MINUTE, Measure.WATCHES, "watches"));
+
+    private static final Map<ProblemKind, Cure> CURES = Map.of(
+            ProblemKind.STORE_FILLING, new Cure("--bytes-per-second 1KiB", "kilobytes", 1024),
+            ProblemKind.LEASES_LEAK, new Cure("--leases 100", "leases", 1),
+            ProblemKind.HOT_KEY, new Cure("--writes-per-second 1", "watchers", 1));
+
+    /** A part of a folder is named in its place if it has this much of it. */
+    private static final double DOMINANT_SHARE = 0.8;
+
+    private final ClusterUsage usage;
+    private final ClusterSnapshot cluster;
+    private final String registryFolder;
+    private final boolean hasUsers;
+    private final Map<Window, UsageTable> tables = new EnumMap<>(Window.class);
+
+    /**
+     * The result for one problem.
+     *
+     * @param cause lists the heaviest clients
+     * @param command limits one of them, if that is justified and safe
+     */
+    public record Advice(String cause, Optional<String> command) {}
+
+    /** Where the clients that cause a problem lead. */
+    private record Cause(Window window, Measure measure, String unit) {
+        String describe(Usage row) {
+            return row.get(measure) / (measure == Measure.BYTES_WRITTEN ? 1024 : 1) + " " + unit;
+        }
+    }
+
+    /**
+     * The quota that ends a problem. For the wrong client it is an outage, so a suspect must explain half of it.
+     *
+     * @param detail of the problem, which says how large it is
+     * @param scale of that detail, in the measure of the cause
+     */
+    private record Cure(String flag, String detail, long scale) {
+        boolean isJustified(long ofSuspect, ClusterProblem problem) {
+            return problem.details().get(detail) instanceof Long measured && 2 * ofSuspect >= measured * scale;
+        }
+    }
+
+    /** @param kind as {@code pharos quota} calls it */
+    private record Suspect(String kind, String name, Usage row) {
+        String subject() {
+            return kind + " " + TerminalText.shellWord(TerminalText.line(name));
+        }
+    }
+
+    public CauseAnalysis(ClusterUsage usage, ClusterSnapshot cluster, String registryFolder, boolean hasUsers) {
+        this.usage = usage;
+        this.cluster = cluster;
+        this.registryFolder = registryFolder;
+        this.hasUsers = hasUsers;
+    }
+
+    /** Returns nothing if clients do not cause this kind of problem, or if none stands out. */
+    public Optional<Advice> advise(ClusterProblem problem) {
+        Cause cause = CAUSES.get(problem.kind());
+        List<Suspect> suspects = cause == null ? List.of() : findSuspects(cause);
+        if (cause == null || suspects.isEmpty()) {
+            return Optional.empty();
+        }
+        String text = suspects.stream()
+                .map(suspect -> suspect.subject() + " (" + cause.describe(suspect.row()) + ")")
+                .collect(Collectors.joining(", "));
+        Optional<String> command = Optional.ofNullable(CURES.get(problem.kind()))
+                .flatMap(cure -> suspects.stream()
+                        .filter(suspect -> cure.isJustified(suspect.row().get(cause.measure()), problem) && canBeLimited(suspect, cause))
+                        .findFirst()
+                        .map(suspect -> commandFor(suspect, problem, cure)));
+        return Optional.of(new Advice(text, command));
+    }
+
+    private String commandFor(Suspect suspect, ClusterProblem problem, Cure cure) {
+        return problem.kind() == ProblemKind.LEASES_LEAK && hasLeaseLimit(suspect)
+                ? "pharos quota clean " + suspect.subject() + " --yes   # when you have stopped its programs"
+                : "pharos quota set " + suspect.subject() + " " + cure.flag();
+    }
+
+    private boolean hasLeaseLimit(Suspect suspect) {
+        return usage.quotas().stream()
+                .map(TenantQuotas.Standing::quota)
+                .anyMatch(quota -> quota.subject().name().toUtf8().equals(suspect.name())
+                        && quota.limits().containsKey(Quota.Limit.LEASES));
+    }
+
+    /** Those who watch a hot key don't write it, and a limit for the registry would stop registrations and drains. */
+    private boolean canBeLimited(Suspect suspect, Cause cause) {
+        String name = suspect.name();
+        return switch (suspect.kind()) {
+            case "user" -> !name.equals("root") && cause.measure() != Measure.WATCHES;
+            case "prefix" ->
+                !name.contains("%")
+                        && Stream.of(
+                                        registryFolder,
+                                        DiscoveryKeys.defaults().folder(),
+                                        SiteKeys.COPIES)
+                                .noneMatch(kept -> name.startsWith(kept) || kept.startsWith(name));
+            default ->
+                cause.measure() == Measure.UNUSED_LEASES
+                        && !hasUsers;
+        };
+    }
+
+    private List<Suspect> findSuspects(Cause cause) {
+        UsageTable table = tables.computeIfAbsent(
+                cause.window(), window -> usage.sumOfMembers(window, cluster).table());
+        ToDoubleFunction<Usage> amount = row -> (double) row.get(cause.measure());
+        ToDoubleFunction<Usage> ofPrefix = cause.measure() == Measure.WATCHES
+                ? row -> amount.applyAsDouble(row) * (double) row.get(Measure.WRITES)
+                : amount;
+        Optional<Suspect> folder = heaviest("prefix", ClusterUsage.prefixes(table, List.of(Dimension.FOLDER)), ofPrefix);
+        ToDoubleFunction<Usage> share =
+                cause.measure() == Measure.WATCHES ? row -> (double) row.get(Measure.WRITES) : amount;
+        double ofFolder = folder.map(one -> share.applyAsDouble(one.row())).orElse(0.0);
+        List<Suspect> suspects = new ArrayList<>();
+        heaviest("user", table.rows(Dimension.USER), amount).ifPresent(suspects::add);
+        heaviest("prefix", ClusterUsage.prefixes(table, List.of(Dimension.PART)), ofPrefix)
+                .filter(part -> share.applyAsDouble(part.row()) >= DOMINANT_SHARE * ofFolder)
+                .or(() -> folder)
+                .ifPresent(suspects::add);
+        heaviest("address", table.rows(Dimension.ADDRESS), amount).ifPresent(suspects::add);
+        return suspects;
+    }
+
+    private static Optional<Suspect> heaviest(String kind, Map<String, Usage> rows, ToDoubleFunction<Usage> weight) {
+        return rows.entrySet().stream()
+                .filter(row -> weight.applyAsDouble(row.getValue()) > 0)
+                .max(Comparator.comparingDouble(row -> weight.applyAsDouble(row.getValue())))
+                .map(row -> new Suspect(kind, row.getKey(), row.getValue()));
+    }
+}

@@ -1,0 +1,228 @@
+package dev.pharos.server.diagnostics;
+
+import dev.pharos.kvstore.apply.ReplicatedState;
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.operations.PeerReachability;
+import dev.pharos.server.cluster.peer.PeerClient;
+import dev.pharos.server.cluster.peer.PeerRejectedException;
+import dev.pharos.wire.internal.CompletionCause;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Observes the cluster, and keeps the times of revisions for automatic compaction. It samples this
+ * member once a second, and asks the others for their reports only while somebody wants them. Thread-safe.
+ */
+public final class ClusterMonitor implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ClusterMonitor.class.getName());
+    private static final int MAX_SNAPSHOTS = 256;
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long POLL_WAIT_MILLIS = 250;
+    private static final long DOCTOR_WAIT_MILLIS = 3000;
+    private static final CompletableFuture<?> ANSWERED = CompletableFuture.completedFuture(null);
+
+    private final MemberContext member;
+    private final MemberReporter reporter;
+    private final PeerClient peers;
+    private final PeerReachability reachability;
+    private final RevisionTimeline timeline;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("cluster-monitor", true));
+    private final Map<Long, MemberStatus> statuses = new ConcurrentHashMap<>();
+
+    /** The last question to each member. Changed under the lock of {@code this}. */
+    private final Map<Long, CompletableFuture<?>> questions = new ConcurrentHashMap<>();
+
+    /** Oldest first. Guarded by {@code this}, like the fields below. */
+    private final Deque<ClusterSnapshot> snapshots = new ArrayDeque<>();
+
+    private long lastPollNanos = System.nanoTime() - POLL_INTERVAL_NANOS;
+    private CompletableFuture<?> lastPoll = CompletableFuture.completedFuture(null);
+
+    /**
+     * The last answer of a member.
+     *
+     * @param report empty for a member of etcd, which only tells its version
+     */
+    public record MemberStatus(String version, Optional<MemberReport> report, long receivedMillis) {
+        /** A member whose answer is older than ten seconds may have recovered since. */
+        boolean isCurrent(ClusterSnapshot cluster) {
+            return cluster.sinceMillis() - receivedMillis < 10_000;
+        }
+
+        static MemberStatus of(MemberReport report) {
+            return new MemberStatus(report.version(), Optional.of(report), System.currentTimeMillis());
+        }
+    }
+
+    public ClusterMonitor(
+            MemberContext member,
+            MemberReporter reporter,
+            PeerClient peers,
+            PeerReachability reachability,
+            Path timelineFile) {
+        this.member = member;
+        this.reporter = reporter;
+        this.peers = peers;
+        this.reachability = reachability;
+        this.timeline = new RevisionTimeline(timelineFile);
+    }
+
+    /**
+     * Starts to sample. Call it when the member has applied its log, or old revisions get the time of the start.
+     *
+     * @param afterSample runs after each sample, never twice at a time
+     */
+    public void start(Runnable afterSample) {
+        timeline.load(member.store().revision());
+        reporter.start(hasOldData());
+        sample(afterSample);
+        Future<?> unused = thread.scheduleWithFixedDelay(() -> sample(afterSample), 1, 1, TimeUnit.SECONDS);
+    }
+
+    private void sample(Runnable afterSample) {
+        try {
+            ClusterSnapshot current = current();
+            remember(current);
+            timeline.sample(member.store().revision(), current.sinceMillis());
+            reporter.sample(hasOldData());
+            afterSample.run();
+        } catch (RuntimeException failure) {
+            LOG.log(System.Logger.Level.WARNING, "a periodic check of this member has failed", failure);
+        }
+    }
+
+    private boolean hasOldData() {
+        long dueMillis = System.currentTimeMillis() - ClusterRules.BACKUP_INTERVAL.toMillis();
+        return timeline.revisionAt(dueMillis).orElse(0) > 1;
+    }
+
+    private synchronized void remember(ClusterSnapshot current) {
+        if (snapshots.isEmpty() || !snapshots.getLast().hasSameState(current)) {
+            snapshots.add(current);
+        }
+        if (snapshots.size() > MAX_SNAPSHOTS) {
+            snapshots.remove();
+        }
+    }
+
+    public MemberReporter reporter() {
+        return reporter;
+    }
+
+    public RevisionTimeline timeline() {
+        return timeline;
+    }
+
+    public ClusterSnapshot current() {
+        ReplicatedState state = member.applied();
+        List<ClusterMember> members = state.cluster().state().sorted();
+        Set<Long> unreachable = members.stream()
+                .map(ClusterMember::id)
+                .filter(id -> id != member.memberId() && !reachability.isReachable(id))
+                .collect(Collectors.toUnmodifiableSet());
+        return new ClusterSnapshot(
+                System.currentTimeMillis(),
+                member.status().leader(),
+                members,
+                unreachable,
+                Set.copyOf(state.alarms().active()),
+                member.auth());
+    }
+
+    /** Returns the last changes of the cluster since this member started, up to a time, oldest first. */
+    public synchronized List<ClusterSnapshot> snapshotsUntil(long millis) {
+        return snapshots.stream()
+                .filter(snapshot -> snapshot.sinceMillis() <= millis)
+                .toList();
+    }
+
+    /** Returns the last answer of each member that has given one. Blocks briefly if it is time to ask again. */
+    public Map<Long, MemberStatus> statuses() throws InterruptedException {
+        try {
+            poll().get();
+        } catch (ExecutionException impossible) {
+            throw new IllegalStateException("a poll ignores the failures of members", impossible);
+        }
+        return Map.copyOf(statuses);
+    }
+
+    /** Waits longer than {@link #statuses} does, and returns the connected members that have still not answered. */
+    public List<ClusterMember> findSilentMembers() {
+        Future<?> unused = poll();
+        CompletableFuture.allOf(questions.values().toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, DOCTOR_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+        ClusterSnapshot cluster = current();
+        return cluster.members().stream()
+                .filter(each -> !cluster.unreachable().contains(each.id())
+                        && Optional.ofNullable(statuses.get(each.id()))
+                                .filter(last -> last.isCurrent(cluster))
+                                .isEmpty())
+                .toList();
+    }
+
+    private synchronized CompletableFuture<?> poll() {
+        if (System.nanoTime() - lastPollNanos >= POLL_INTERVAL_NANOS) {
+            lastPollNanos = System.nanoTime();
+            ClusterSnapshot cluster = current();
+            statuses.keySet()
+                    .retainAll(cluster.members().stream().map(ClusterMember::id).toList());
+            questions.values().removeIf(CompletableFuture::isDone);
+            statuses.put(member.memberId(), MemberStatus.of(reporter.report()));
+            List<CompletableFuture<?>> answers = new ArrayList<>();
+            for (ClusterMember peer : cluster.members()) {
+                if (peer.id() != member.memberId()
+                        && !cluster.unreachable().contains(peer.id())
+                        && questions.getOrDefault(peer.id(), ANSWERED).isDone()) {
+                    CompletableFuture<?> answer = ask(peer);
+                    questions.put(peer.id(), answer);
+                    answers.add(answer);
+                }
+            }
+            lastPoll = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                    .completeOnTimeout(null, POLL_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        return lastPoll;
+    }
+
+    /** A member that doesn't answer keeps its last status, whose age shows that. */
+    private CompletableFuture<?> ask(ClusterMember peer) {
+        return peers.report(peer)
+                .thenApply(json -> MemberStatus.of(MemberReporter.parse(json)))
+                .exceptionallyCompose(noReport -> !(CompletionCause.of(noReport) instanceof PeerRejectedException)
+                        ? CompletableFuture.failedFuture(noReport)
+                        : peers.version(peer)
+                                .thenApply(version -> new MemberStatus(
+                                        "etcd " + version, Optional.empty(), System.currentTimeMillis())))
+                .thenAccept(status -> statuses.put(peer.id(), status))
+                .handle((stored, failure) -> null);
+    }
+
+    /** Waits for a sample in progress, because it uses the store and the data directory. */
+    @Override
+    public void close() {
+        thread.shutdown();
+        try {
+            thread.awaitTermination(5, TimeUnit.SECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

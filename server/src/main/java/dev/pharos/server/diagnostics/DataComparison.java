@@ -1,0 +1,140 @@
+package dev.pharos.server.diagnostics;
+
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.mvcc.KeyValueHash;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.cluster.peer.PeerClient;
+import dev.pharos.server.cluster.peer.PeerHashResponse;
+import dev.pharos.server.cluster.peer.PeerRejectedException;
+import dev.pharos.wire.internal.CompletionCause;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+
+/**
+ * Compares the hashes of the members' keys for an operator. Unlike the leader's checks, it raises no alarm. Each member
+ * reads its whole store for it, so all who ask meanwhile share one comparison. Thread-safe.
+ */
+public final class DataComparison {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    /** How long a result waits for the caller to ask again. */
+    private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final MemberContext member;
+    private final ClusterMonitor monitor;
+    private final PeerClient peers;
+
+    /** Guarded by {@code this}. */
+    private Optional<CompletableFuture<Result>> running = Optional.empty();
+
+    /** The problems that a comparison has found, and what it had to skip. */
+    public record Result(List<ClusterProblem> problems, List<String> skipped, long endNanos) {}
+
+    public DataComparison(MemberContext member, ClusterMonitor monitor, PeerClient peers) {
+        this.member = member;
+        this.monitor = monitor;
+        this.peers = peers;
+    }
+
+    /** Starts a comparison unless one runs or has just ended, and returns its result; empty if that takes longer. */
+    public Optional<Result> get(Duration wait) throws InterruptedException {
+        try {
+            return Optional.of(current().get(wait.toNanos(), TimeUnit.NANOSECONDS));
+        } catch (TimeoutException | ExecutionException later) {
+            return Optional.empty();
+        }
+    }
+
+    private synchronized CompletableFuture<Result> current() {
+        running = running.filter(last ->
+                        !last.isDone() || System.nanoTime() - last.join().endNanos() < KEEP_NANOS)
+                .or(() -> Optional.of(CompletableFuture.supplyAsync(
+                                this::compare,
+                                task -> new DefaultThreadFactory("compare-data", true)
+                                        .newThread(task)
+                                        .start())
+                        .exceptionally(failure -> new Result(
+                                List.of(),
+                                List.of("the members' data: "
+                                        + CompletionCause.of(failure).getMessage()),
+                                System.nanoTime()))));
+        return running.orElseThrow();
+    }
+
+    private Result compare() {
+        ClusterSnapshot cluster = monitor.current();
+        KeyValueHash own = member.store().hash().hashKv(member.store().revision());
+        Map<ClusterMember, CompletableFuture<PeerHashResponse>> answers = new LinkedHashMap<>();
+        Map<Long, List<ClusterMember>> byHash = new LinkedHashMap<>();
+        for (ClusterMember each : cluster.members()) {
+            if (each.id() == member.memberId()) {
+                byHash.put(Integer.toUnsignedLong(own.hash()), new ArrayList<>(List.of(each)));
+            } else if (!cluster.unreachable().contains(each.id())) {
+                answers.put(each, ask(each, own.revision()));
+            }
+        }
+        List<String> skipped = new ArrayList<>();
+        answers.forEach((each, answer) -> {
+            String what = "the data of " + cluster.nameOf(each.id()) + ": ";
+            try {
+                PeerHashResponse hash = answer.join();
+                if (hash.compactRevision() == own.compactRevision()) {
+                    byHash.computeIfAbsent(hash.hash(), first -> new ArrayList<>())
+                            .add(each);
+                } else {
+                    skipped.add(what + "it was compacted at another revision");
+                }
+            } catch (CompletionException failure) {
+                skipped.add(what + CompletionCause.of(failure).getMessage());
+            }
+        });
+        return new Result(judge(List.copyOf(byHash.values()), cluster, own.revision()), skipped, System.nanoTime());
+    }
+
+    /** A member that lags by a moment lacks the revision at first. */
+    private CompletableFuture<PeerHashResponse> ask(ClusterMember peer, long revision) {
+        var request =
+                new PeerClient.PeerHashRequest(member.applied().headerFactory().clusterId(), revision, TIMEOUT);
+        return peers.hashKv(peer, request)
+                .exceptionallyComposeAsync(
+                        failure -> CompletionCause.of(failure) instanceof PeerRejectedException
+                                ? peers.hashKv(peer, request)
+                                : CompletableFuture.failedFuture(failure),
+                        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    }
+
+    /** Blames members only if most of the whole cluster agrees. */
+    static List<ClusterProblem> judge(List<List<ClusterMember>> groups, ClusterSnapshot cluster, long revision) {
+        List<ClusterMember> most =
+                groups.stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
+        if (groups.size() > 1 && 2 * most.size() <= cluster.members().size()) {
+            String sides = groups.stream().map(DataComparison::names).collect(Collectors.joining(" / "));
+            return List.of(new ClusterProblem(
+                    ProblemKind.DATA_DISPUTED, true, Map.of("members", sides, "revision", revision)));
+        }
+        return groups.stream()
+                .flatMap(List::stream)
+                .filter(each -> !most.contains(each))
+                .map(each -> new ClusterProblem(
+                        ProblemKind.DATA_DIFFERS,
+                        true,
+                        Map.of("member", each.name(), "id", each.hexId(), "others", names(most), "revision", revision)))
+                .toList();
+    }
+
+    private static String names(List<ClusterMember> members) {
+        return members.stream().map(ClusterMember::name).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,22 @@
+package dev.pharos.server.diagnostics;
+
+import dev.pharos.server.cluster.peer.PeerClient;
+import dev.pharos.server.network.http.RequestHandler;
+
+/** What a member knows about the health and the load of its cluster. It works whether or not the console is enabled. */
+public record Diagnostics(ClusterMonitor monitor, ClusterUsage usage, DataComparison data) implements AutoCloseable {
+    /** Returns a handler for the requests of other members that also serves this member's report and usage to them. */
+    public RequestHandler withReports(RequestHandler peerApi) {
+        return exchange -> {
+            String path = exchange.head().path();
+            RequestHandler others = path.startsWith(PeerClient.USAGE_PATH) ? usage : peerApi;
+            return (path.equals(PeerClient.REPORT_PATH) ? monitor.reporter() : others).handle(exchange);
+        };
+    }
+
+    @Override
+    public void close() {
+        usage.close();
+        monitor.close();
+    }
+}

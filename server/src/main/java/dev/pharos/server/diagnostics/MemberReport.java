@@ -1,0 +1,117 @@
+package dev.pharos.server.diagnostics;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a member reports about itself to the consoles of the others. It travels as JSON with these names, so new
+ * versions may only add components.
+ *
+ * @param timeMillis the member's clock when it made the report
+ * @param traffic oldest first
+ */
+public record MemberReport(
+        String version,
+        long timeMillis,
+        long committedIndex,
+        long appliedIndex,
+        Storage storage,
+        List<Certificate> certificates,
+        List<TrafficSample> traffic,
+        Health health,
+        Settings settings) {
+    /**
+     * How the member has lately been.
+     *
+     * @param memoryPercent of their share of the heap that keys and leases use
+     * @param syncMillis what a write to the log typically took in the last minute; 0 if there were too few
+     * @param roundTripMillis the same for the other members, by their ids in hexadecimal
+     * @param backupMillis when it last sent a backup; 0 if it never has
+     * @param hasOldData whether it had keys so long ago that they should be in a backup
+     */
+    public record Health(
+            long memoryPercent,
+            long syncMillis,
+            Map<String, Long> roundTripMillis,
+            Totals lastMinute,
+            long leasesWithoutKeys,
+            long connections,
+            long backupMillis,
+            boolean hasOldData,
+            Progress earlier) {
+        public Health {
+            roundTripMillis = Map.copyOf(roundTripMillis);
+            requireNonNull(lastMinute);
+            requireNonNull(earlier);
+        }
+    }
+
+    /**
+     * How far the member had come 15 seconds ago.
+     *
+     * @param appliedIndex -1 if it has started or received a snapshot since
+     * @param failedProposals since then
+     */
+    public record Progress(long committedIndex, long appliedIndex, long failedProposals) {}
+
+    /** What has happened in some time: growth of the store, events that were sent, and refused calls. */
+    public record Totals(long seconds, long grownBytes, long revisions, long events, long refusals) {
+        Totals since(Totals start) {
+            return new Totals(
+                    seconds - start.seconds,
+                    grownBytes - start.grownBytes,
+                    revisions - start.revisions,
+                    events - start.events,
+                    refusals - start.refusals);
+        }
+    }
+
+    /**
+     * The settings that may be unsafe, and others that a bug report needs. None is secret.
+     *
+     * @param hasOpenPeerPort whether peers need no certificate
+     * @param openUrls where other machines can connect as clients without a certificate
+     * @param plaintextUrls those of them without TLS
+     */
+    public record Settings(
+            boolean hasOpenPeerPort,
+            List<String> openUrls,
+            List<String> plaintextUrls,
+            List<String> unsafeFlags,
+            List<String> others) {
+        public Settings {
+            openUrls = List.copyOf(openUrls);
+            plaintextUrls = List.copyOf(plaintextUrls);
+            unsafeFlags = List.copyOf(unsafeFlags);
+        }
+    }
+
+    /** The size of the store, and the space on the disk with the data directory, in bytes; 0 if unknown. */
+    public record Storage(long size, long sizeInUse, long quota, long diskFree, long diskTotal) {}
+
+    /**
+     * The certificate of a file that expires first.
+     *
+     * @param use such as {@code server for clients}
+     */
+    public record Certificate(String use, String subject, long expiresMillis) {
+        public Certificate {
+            requireNonNull(use);
+            requireNonNull(subject);
+        }
+    }
+
+    /** The requests for keys and leases in the period that ended at this time. */
+    public record TrafficSample(long timeMillis, double requestsPerSecond, long medianMicros, long p99Micros) {}
+
+    public MemberReport {
+        requireNonNull(version);
+        requireNonNull(storage);
+        requireNonNull(health);
+        requireNonNull(settings);
+        certificates = List.copyOf(certificates);
+        traffic = List.copyOf(traffic);
+    }
+}
