@@ -40,9 +40,6 @@
       <property name="tokens" value="METHOD_DEF"/>
       <property name="ignoreOverriddenMethods" value="true"/>
     </module>
-    <module name="RecordComponentNumber">
-      <property name="max" value="10"/>
-    </module>
 
     <module name="MissingJavadocType">
       <property name="id" value="PublicTypes"/>

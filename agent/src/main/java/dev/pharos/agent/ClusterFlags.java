@@ -1,6 +1,5 @@
 package dev.pharos.agent;
 
-import java.util.List;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
@@ -8,6 +7,7 @@ import dev.pharos.client.model.Endpoint;
 import dev.pharos.runtime.process.DynamicOptions;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;

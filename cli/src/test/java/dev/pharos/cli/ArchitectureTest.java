@@ -2,7 +2,6 @@ package dev.pharos.cli;
 
 import dev.pharos.testkit.architecture.ArchitectureRules;
 import dev.pharos.testkit.architecture.PackageMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {

@@ -3,7 +3,6 @@ package dev.pharos.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.pharos.failpoints.Gofail;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
@@ -14,6 +13,7 @@ import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.failpoints.Gofail;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.server.embedded.LocalServer;

@@ -1,7 +1,5 @@
 package dev.pharos.server;
 
-import dev.pharos.server.diagnostics.RevisionTimeline;
-import dev.pharos.server.diagnostics.Diagnostics;
 import dev.pharos.kvstore.backup.AccountsHistory;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.operations.AutoMaintenance;
@@ -30,7 +28,9 @@ import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.diagnostics.ClusterMonitor;
 import dev.pharos.server.diagnostics.ClusterUsage;
 import dev.pharos.server.diagnostics.DataComparison;
+import dev.pharos.server.diagnostics.Diagnostics;
 import dev.pharos.server.diagnostics.MemberReporter;
+import dev.pharos.server.diagnostics.RevisionTimeline;
 import dev.pharos.server.network.GrpcServerConfig;
 import dev.pharos.server.network.tls.MemberTls;
 import dev.pharos.server.observation.log.AuditLog;
@@ -38,7 +38,7 @@ import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.server.observation.usage.TrafficMeter;
 import dev.pharos.server.process.GrpcServiceSet;
-import dev.pharos.server.process.ServiceContext;
+import dev.pharos.server.process.GrpcServiceSet.ServiceContext;
 import dev.pharos.server.process.telemetry.SlowRequestLog;
 import dev.pharos.wire.internal.Tenant;
 import io.grpc.ServerInterceptor;

@@ -1,6 +1,5 @@
 package dev.pharos.server;
 
-import dev.pharos.server.diagnostics.Diagnostics;
 import dev.pharos.kvstore.activestore.ActiveStore;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreCallbacks;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreLocation;
@@ -21,21 +20,22 @@ import dev.pharos.kvstore.operations.PeerReachability;
 import dev.pharos.kvstore.proposal.LinearizableReads;
 import dev.pharos.kvstore.proposal.Proposer;
 import dev.pharos.kvstore.proposal.Proposer.ProposerCallbacks;
-import dev.pharos.kvstore.proposal.RequestIdGenerator;
+import dev.pharos.kvstore.proposal.Proposer.RequestIdGenerator;
 import dev.pharos.kvstore.watch.WatchHub;
-import dev.pharos.kvstore.watch.WatchHubContext;
+import dev.pharos.kvstore.watch.WatchHub.WatchHubContext;
 import dev.pharos.raft.node.RaftNode;
 import dev.pharos.raft.storage.LogIdentity;
+import dev.pharos.raft.storage.MemberStorage;
 import dev.pharos.server.api.console.WebConsole;
-import dev.pharos.server.api.gateway.ResponseMemoryLimiter;
+import dev.pharos.server.api.gateway.JsonGateway.ResponseMemoryLimiter;
 import dev.pharos.server.api.http.HttpRouter.Monitoring;
 import dev.pharos.server.api.v2.V2Api;
 import dev.pharos.server.api.v2.V2PeerStatistics;
 import dev.pharos.server.cluster.bootstrap.AutoJoin;
 import dev.pharos.server.cluster.bootstrap.Bootstrap;
-import dev.pharos.server.cluster.bootstrap.BootstrapSources;
+import dev.pharos.server.cluster.bootstrap.Bootstrap.BootstrapSources;
+import dev.pharos.server.cluster.bootstrap.Bootstrap.MemberRemovedException;
 import dev.pharos.server.cluster.bootstrap.LeaseWait;
-import dev.pharos.server.cluster.bootstrap.MemberRemovedException;
 import dev.pharos.server.cluster.bootstrap.RaftNodeFactory;
 import dev.pharos.server.cluster.bootstrap.RestoreCheck;
 import dev.pharos.server.cluster.leader.AutoCompactionTask;
@@ -56,13 +56,15 @@ import dev.pharos.server.cluster.peer.PeerRequestRouter;
 import dev.pharos.server.cluster.peer.connection.LocalMember;
 import dev.pharos.server.cluster.peer.connection.PeerConnectionOptions;
 import dev.pharos.server.cluster.peer.connection.PeerDialer;
-import dev.pharos.server.config.FeatureGate;
+import dev.pharos.server.config.FeatureGates.FeatureGate;
 import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.ServerOptions.StorageOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.config.resources.ConnectionLimits;
 import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.config.resources.WorkerPools;
+import dev.pharos.server.diagnostics.Diagnostics;
 import dev.pharos.server.network.EventLoops;
 import dev.pharos.server.network.GrpcServerConfig;
 import dev.pharos.server.network.ListenerGroup;
@@ -76,14 +78,15 @@ import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.server.observation.usage.TrafficMeter;
 import dev.pharos.server.process.ClientEndpoints;
 import dev.pharos.server.process.ClientEndpoints.HttpServices;
+import dev.pharos.server.process.FailpointDisk;
 import dev.pharos.server.process.GrpcServiceSet;
+import dev.pharos.server.process.GrpcServiceSet.ServiceContext;
+import dev.pharos.server.process.GrpcServiceSet.WaitingCalls;
 import dev.pharos.server.process.InProcessGrpcServer;
 import dev.pharos.server.process.MemberHealthAdapter;
 import dev.pharos.server.process.PeerEndpoints;
 import dev.pharos.server.process.PeerMembershipSync;
-import dev.pharos.server.process.ServiceContext;
 import dev.pharos.server.process.SnapshotTransferAdapter;
-import dev.pharos.server.process.WaitingCalls;
 import dev.pharos.server.process.telemetry.ApplyMetricsRecorder;
 import dev.pharos.server.process.telemetry.HealthMetricsRecorder;
 import dev.pharos.server.process.telemetry.MetricsBindings;
@@ -96,6 +99,7 @@ import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -514,6 +518,39 @@ public final class KvServer implements AutoCloseable {
                     .write();
             resources.close();
             log.info("closed etcd server").with("name", options.member().name()).write();
+        }
+    }
+
+    /**
+     * The WAL and the snapshots of a member that starts. Closes them after a failed start, unless the Raft node owns them
+     * already. One thread.
+     */
+    private static final class RaftStorage implements AutoCloseable {
+        private final MemberStorage storage;
+        private boolean ownedByNode;
+
+        /** @param segments prepares the next segment of the WAL */
+        RaftStorage(DataDir dataDir, StorageOptions options, Executor segments) {
+            this.storage = MemberStorage.on(
+                    FailpointDisk.log(dataDir.log(), options.durability()),
+                    FailpointDisk.snapshots(dataDir.snapshots()),
+                    FailpointDisk.walOptions(options.maxLogFiles()),
+                    segments);
+        }
+
+        MemberStorage storage() {
+            return storage;
+        }
+
+        void transferToNode() {
+            ownedByNode = true;
+        }
+
+        @Override
+        public void close() {
+            if (!ownedByNode) {
+                storage.close();
+            }
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.pharos.server;
 
 import dev.pharos.kvstore.failpoint.Failpoint;
-import dev.pharos.server.cluster.bootstrap.MemberRemovedException;
+import dev.pharos.server.cluster.bootstrap.Bootstrap.MemberRemovedException;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.observation.log.ServerLog;

@@ -7,7 +7,7 @@ import dev.pharos.kvstore.datadir.DataDirContent;
 import dev.pharos.runtime.process.BuildInfo;
 import dev.pharos.server.config.MemberUrls;
 import dev.pharos.server.config.ServerOptions;
-import dev.pharos.server.config.StorageOptions.Durability;
+import dev.pharos.server.config.ServerOptions.StorageOptions.Durability;
 import dev.pharos.server.observation.log.ServerLog;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package dev.pharos.server;
 import dev.pharos.kvstore.activestore.ActiveStore;
 import dev.pharos.kvstore.apply.ApplyListener;
 import dev.pharos.kvstore.model.ChangeBatch;
-import dev.pharos.kvstore.model.ChangeBatchListener;
+import dev.pharos.kvstore.model.ChangeBatch.ChangeBatchListener;
 import dev.pharos.kvstore.operations.CounterSequencer;
 import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.raft.model.Entry;
@@ -12,7 +12,7 @@ import dev.pharos.raft.statemachine.AppendListener;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.diagnostics.DeletionLog;
 import dev.pharos.server.observation.metrics.ServerMetrics;
-import dev.pharos.server.process.WaitingCalls;
+import dev.pharos.server.process.GrpcServiceSet.WaitingCalls;
 import dev.pharos.server.process.telemetry.RegistryMetricsRecorder;
 import java.util.List;
 

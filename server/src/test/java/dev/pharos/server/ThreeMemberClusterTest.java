@@ -4,7 +4,7 @@ import static dev.pharos.kvstore.validation.TestRequests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.raft.storage.disk.DiskLock;
 import dev.pharos.server.embedded.LocalCluster;

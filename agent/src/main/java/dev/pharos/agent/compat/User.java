@@ -3,7 +3,9 @@ package dev.pharos.agent.compat;
 import dev.pharos.client.Client;
 import dev.pharos.runtime.http.HttpService.Request;
 import dev.pharos.wire.internal.Tenant;
+import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import java.util.List;
 
 /**
  * The user behind a request.
@@ -48,5 +50,22 @@ public record User(String name, String token, Client client, Rights rights) {
     @Override
     public String toString() {
         return "User[" + name + "]";
+    }
+
+    /** The keys that a user may read and write. */
+    public record Rights(List<KeyRange> readable, List<KeyRange> writable) {
+        public static final Rights ALL = new Rights(List.of(KeyRange.all()), List.of(KeyRange.all()));
+
+        public boolean mayRead(KeyRange keys) {
+            return readable.stream().anyMatch(granted -> granted.covers(keys));
+        }
+
+        public boolean mayRead(String prefix) {
+            return readable.equals(ALL.readable) || mayRead(KeyRange.prefix(Bytes.fromUtf8(prefix)));
+        }
+
+        public boolean mayWrite(KeyRange keys) {
+            return writable.stream().anyMatch(granted -> granted.covers(keys));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.agent.dns;
 
+import dev.pharos.agent.dns.DnsServer.DnsOptions;
 import dev.pharos.agent.dns.ServiceIndex.Instance;
 import dev.pharos.agent.dns.ServiceIndex.Service;
 import dev.pharos.formats.registry.InstanceAttributes;

@@ -2,6 +2,7 @@ package dev.pharos.agent.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.agent.compat.Users.LoginQueue;
 import dev.pharos.wire.internal.Tenant;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;

@@ -26,13 +26,19 @@ import dev.pharos.cli.etcd.commands.TxnCommand;
 import dev.pharos.cli.etcd.commands.UserCommands;
 import dev.pharos.cli.etcd.commands.WatchCommand;
 import dev.pharos.cli.etcd.v2.MigrateV2Command;
+import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandFinder;
+import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.frame.ShellCompletion;
+import dev.pharos.runtime.process.BuildInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The commands of {@code etcdctl} by name. Only the requested command is created, so that the classes of the others are
@@ -218,5 +224,53 @@ final class CommandRegistry {
 
     private static IllegalArgumentException unknown(String path) {
         return new IllegalArgumentException("unknown command " + path);
+    }
+
+    /** {@code completion}: prints a completion script for a shell. */
+    private static final class EtcdctlCompletionCommand implements Command {
+        private final Supplier<ShellCompletion> completion;
+
+        EtcdctlCompletionCommand(Supplier<ShellCompletion> completion) {
+            this.completion = completion;
+        }
+
+        @Override
+        public CommandSyntax syntax() {
+            return new CommandSyntax(
+                    "completion", "[" + String.join("|", ShellCompletion.SHELLS) + "]", "Generate completion script");
+        }
+
+        @Override
+        public void run(RunningCommand command) {
+            List<String> positional = command.positional();
+            if (positional.size() != 1) {
+                throw new UsageException("accepts 1 arg(s), received " + positional.size());
+            }
+            String shell = positional.get(0);
+            if (!ShellCompletion.SHELLS.contains(shell)) {
+                throw new UsageException("invalid argument \"" + shell + "\" for \"etcdctl completion\"");
+            }
+            command.out().print(completion.get().script(shell));
+        }
+    }
+
+    /** {@code version}: prints the release of etcd whose behaviour this is. */
+    private static final class EtcdctlVersionCommand implements Command {
+        private static final String RELEASE = "3.6.6";
+
+        private static final String API = "3.6";
+
+        @Override
+        public CommandSyntax syntax() {
+            return new CommandSyntax("version", "", "Prints the version of etcdctl");
+        }
+
+        @Override
+        public void run(RunningCommand command) {
+            command.out()
+                    .line("etcdctl version: " + RELEASE)
+                    .line("API version: " + API)
+                    .line(BuildInfo.current().line());
+        }
     }
 }

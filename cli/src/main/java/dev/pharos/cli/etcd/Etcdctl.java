@@ -1,8 +1,8 @@
 package dev.pharos.cli.etcd;
 
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.etcd.v2.V2Etcdctl;
 import dev.pharos.cli.frame.ArgumentParser;
+import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandFinder.Found;
 import dev.pharos.cli.frame.CommandLineProgram;
@@ -11,8 +11,8 @@ import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.ProcessContext;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.cli.frame.UsageException;
-import dev.pharos.cli.frame.output.UnsupportedFormatException;
+import dev.pharos.cli.frame.output.NamedFormat.UnsupportedFormatException;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.pharos.cli.frame;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,148 @@ public final class ArgumentParser {
             throw new UsageException("flag needs an argument: " + arguments.get(arguments.size() - 1), missing);
         } catch (ParameterException other) {
             throw new UsageException(String.valueOf(other.getMessage()), other);
+        }
+    }
+
+    /** An invalid command line. The message has the wording of etcd's tools. */
+    public static final class UsageException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        public UsageException(String text) {
+            super(text);
+        }
+
+        UsageException(String text, Throwable cause) {
+            super(text, cause);
+        }
+
+        public String text() {
+            return String.valueOf(getMessage());
+        }
+    }
+
+    /**
+     * The arguments of a command in a uniform notation: every flag as {@code --name=value}, all flags first. So combined
+     * shorthands are separated, and no positional argument can be mistaken for a flag.
+     *
+     * @param countAfterDashes how many arguments stood after {@code --}; -1 without it
+     */
+    private record NormalizedArguments(List<String> arguments, int countAfterDashes) {
+        private static final String DASHES = "--";
+
+        /** @throws UsageException if a flag is unknown or lacks its value */
+        static NormalizedArguments of(List<Flag> flags, List<String> arguments) {
+            List<String> normalized = new ArrayList<>();
+            ArgumentScanner.Positional positional = ArgumentScanner.scan(
+                    arguments,
+                    (argument, rest) -> argument.startsWith(DASHES)
+                            ? addFlag(flags, argument, rest, normalized)
+                            : addShorthands(flags, argument, rest, normalized));
+            normalized.add(DASHES);
+            normalized.addAll(positional.arguments());
+            return new NormalizedArguments(List.copyOf(normalized), positional.countAfterDashes());
+        }
+
+        static String name(Flag flag) {
+            return DASHES + flag.name();
+        }
+
+        /** Adds a flag and returns how many of the following arguments belong to it. */
+        private static int addFlag(List<Flag> flags, String argument, List<String> next, List<String> normalized) {
+            int equalsIndex = argument.indexOf('=');
+            String name = equalsIndex < 0 ? argument : argument.substring(0, equalsIndex);
+            Flag flag = flags.stream()
+                    .filter(each -> name(each).equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> new UsageException("unknown flag: " + name));
+            if (equalsIndex >= 0) {
+                normalized.add(argument);
+                return 0;
+            }
+            if (!flag.takesValue()) {
+                normalized.add(argument + "=true");
+                return 0;
+            }
+            if (next.isEmpty()) {
+                throw new UsageException("flag needs an argument: " + name);
+            }
+            normalized.add(argument + "=" + next.get(0));
+            return 1;
+        }
+
+        /** Adds one or more shorthands and returns how many of the following arguments belong to them. */
+        private static int addShorthands(List<Flag> flags, String argument, List<String> next, List<String> normalized) {
+            for (int i = 1; i < argument.length(); i++) {
+                char letter = argument.charAt(i);
+                String rest = argument.substring(i + 1);
+                Flag flag = flags.stream()
+                        .filter(each -> each.shorthand() == letter && letter != Flag.NO_SHORTHAND)
+                        .findFirst()
+                        .orElseThrow(() -> new UsageException("unknown shorthand flag: '" + letter + "' in " + argument));
+                if (rest.startsWith("=")) {
+                    normalized.add(name(flag) + rest);
+                    return 0;
+                }
+                if (flag.takesValue() && !rest.isEmpty()) {
+                    normalized.add(name(flag) + "=" + rest);
+                    return 0;
+                }
+                if (flag.takesValue()) {
+                    if (next.isEmpty()) {
+                        throw new UsageException("flag needs an argument: '" + letter + "' in " + argument);
+                    }
+                    normalized.add(name(flag) + "=" + next.get(0));
+                    return 1;
+                }
+                normalized.add(name(flag) + "=true");
+            }
+            return 0;
+        }
+    }
+
+    /** Separates flags from positional arguments, which may be mixed up to {@code --}. */
+    public static final class ArgumentScanner {
+        private static final String DASHES = "--";
+
+        /** Handles the flags in one notation. */
+        @FunctionalInterface
+        public interface FlagReader {
+            /** Reads an argument that begins with a dash, and returns how many of the following arguments belong to it. */
+            int read(String argument, List<String> following);
+        }
+
+        /**
+         * The arguments that are neither flags nor their values.
+         *
+         * @param countAfterDashes how many of them stood after {@code --}; -1 without it
+         */
+        public record Positional(List<String> arguments, int countAfterDashes) {}
+
+        private ArgumentScanner() {}
+
+        /** Passes the flags to a reader, in their order, and returns the other arguments. */
+        public static Positional scan(List<String> arguments, FlagReader flags) {
+            List<String> positional = new ArrayList<>();
+            int next = 0;
+            while (next < arguments.size()) {
+                String argument = arguments.get(next);
+                next++;
+                List<String> rest = arguments.subList(next, arguments.size());
+                if (argument.equals(DASHES)) {
+                    positional.addAll(rest);
+                    return new Positional(positional, rest.size());
+                } else if (isFlag(argument)) {
+                    next += flags.read(argument, rest);
+                } else {
+                    positional.add(argument);
+                }
+            }
+            return new Positional(positional, -1);
+        }
+
+        /** A dash alone is positional. */
+        public static boolean isFlag(String argument) {
+            return argument.length() > 1 && argument.startsWith("-");
         }
     }
 }

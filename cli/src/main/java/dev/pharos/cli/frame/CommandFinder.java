@@ -1,5 +1,6 @@
 package dev.pharos.cli.frame;
 
+import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package dev.pharos.cli.frame;
 
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.GoStatusText;

@@ -1,5 +1,6 @@
 package dev.pharos.cli.frame;
 
+import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.runtime.text.ByteTextDuration;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package dev.pharos.cli.frame;
 
-import dev.pharos.cli.frame.CompletionNode.Choice;
+import dev.pharos.cli.frame.ShellCompletion.CompletionNode.Choice;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -230,5 +230,31 @@ public final class ShellCompletion {
     /** Quoted for PowerShell. */
     private static String quoteForPowerShell(String text) {
         return "'" + text.replace("'", "''") + "'";
+    }
+
+    /**
+     * A command, or a group of commands, for which a shell completes arguments.
+     *
+     * @param path the name of the program, followed by those of the group and the command
+     * @param arguments the possible next arguments: names of subcommands, or values
+     * @param flags the flags of the command, without the common ones
+     */
+    public record CompletionNode(List<String> path, List<Choice> arguments, List<Choice> flags) {
+        /** A possible completion with its description. */
+        public record Choice(String text, String description) {}
+
+        public CompletionNode {
+            path = List.copyOf(path);
+            arguments = List.copyOf(arguments);
+            flags = List.copyOf(flags);
+        }
+
+        String joinedPath() {
+            return String.join(" ", path);
+        }
+
+        boolean isProgram() {
+            return path.size() == 1;
+        }
     }
 }

@@ -1,18 +1,18 @@
 package dev.pharos.cli.pharos;
 
 import dev.pharos.cli.frame.ArgumentParser;
+import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandLineProgram;
 import dev.pharos.cli.frame.CommandSyntax;
-import dev.pharos.cli.frame.CompletionNode;
-import dev.pharos.cli.frame.CompletionNode.Choice;
 import dev.pharos.cli.frame.ErrorHint;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.ProcessContext;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.frame.ShellCompletion;
-import dev.pharos.cli.frame.UsageException;
+import dev.pharos.cli.frame.ShellCompletion.CompletionNode;
+import dev.pharos.cli.frame.ShellCompletion.CompletionNode.Choice;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.formats.registry.MalformedValueException;
 import dev.pharos.kvstore.cluster.EtcdVersions;

@@ -3,11 +3,11 @@ package dev.pharos.cli.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.cli.frame.CommandFinder.Found;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
-import dev.pharos.cli.frame.UsageException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -2,6 +2,7 @@ package dev.pharos.cli.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.cli.etcd.EtcdctlHelp.HelpExamples;
 import dev.pharos.cli.frame.ArgumentParser;
 import dev.pharos.cli.frame.CommandFinder.Found;
 import dev.pharos.cli.frame.CommonFlags;

@@ -134,4 +134,7 @@ public final class Futures {
             throw new IllegalStateException(failed.getCause());
         }
     }
+
+    /** Marks the network thread, which must not block: it delivers the responses that a blocking call waits for. */
+    public interface TransportThread {}
 }

@@ -2,15 +2,24 @@ package dev.pharos.client.kv;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.internal.CallbackDispatcher;
+import dev.pharos.client.internal.channel.RequestStream;
+import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.client.internal.channel.StreamListener;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.rpc.KvRpc;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.RangeStreamResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,5 +151,112 @@ public final class Scan implements AutoCloseable {
         isClosed = true;
         closeStream();
         pageReader.close();
+    }
+
+    /**
+     * Reads a range with unary calls. The size of the last page determines how many keys the next one requests. Owner: that
+     * of its {@link Scan}.
+     */
+    private static final class PagedRangeReader implements AutoCloseable {
+        /** Most ranges are smaller and need only one call. */
+        private static final int FIRST_KEYS = 100;
+
+        private static final int MAX_KEYS = 1000;
+        private static final int PAGE_BYTES = 1 << 20;
+
+        /** Whoever writes the keys chooses their size, so a larger page is dropped and requested again with fewer keys. */
+        private static final int MAX_PAGE_BYTES = 4 << 20;
+
+        private final KvRpc rpc;
+        private final Duration timeout;
+        private long pageSize = FIRST_KEYS;
+        private volatile @Nullable CompletableFuture<?> pendingCall;
+
+        PagedRangeReader(KvRpc rpc, Duration timeout) {
+            this.rpc = rpc;
+            this.timeout = timeout;
+        }
+
+        /** Reads the first page of the remaining range. */
+        CompletableFuture<Scan.Page> next(RangeRequest remaining) {
+            long max = remaining.getLimit() == 0 ? pageSize : Math.min(pageSize, remaining.getLimit());
+            CompletableFuture<RangeResponse> call = rpc.range(
+                    remaining.toBuilder().setLimit(max).build(), timeout, max > 1 ? MAX_PAGE_BYTES : Integer.MAX_VALUE);
+            pendingCall = call;
+            return call.thenApply(this::toPage).exceptionallyCompose(thrown -> {
+                Throwable failure = CompletionCause.of(thrown);
+                if (max > 1 && RpcRequest.isResponseTooLarge(failure)) {
+                    pageSize = Math.max(1, max / 16);
+                    return next(remaining);
+                }
+                return CompletableFuture.failedFuture(withCompactionHint(failure, remaining.getRevision()));
+            });
+        }
+
+        private Scan.Page toPage(RangeResponse response) {
+            long fittingKeys = pageSize * PAGE_BYTES / Math.max(1, response.getSerializedSize());
+            pageSize = Math.max(1, Math.min(MAX_KEYS, fittingKeys));
+            return new Scan.Page(response, !response.getMore());
+        }
+
+        /** Servers report that a revision was compacted, but neither which one nor what to do. */
+        private static Throwable withCompactionHint(Throwable failure, long revision) {
+            if (!(failure instanceof CallFailedException callFailure) || !callFailure.is(EtcdError.COMPACTED)) {
+                return failure;
+            }
+            String reason = "the scan reads revision " + revision + ", which was compacted; start a new scan";
+            return CallFailedException.of(
+                    callFailure.status().withCause(new IllegalStateException(reason)), Outcome.NOT_APPLIED);
+        }
+
+        /** Cancels a call in progress. */
+        @Override
+        public void close() {
+            CompletableFuture<?> call = pendingCall;
+            if (call != null) {
+                call.cancel(false);
+            }
+        }
+    }
+
+    /**
+     * Reads a range from the server's RangeStream. A message is requested only when the reader wants the next page, so a
+     * slow reader slows down the server (backpressure). Owner: that of its {@link Scan}.
+     */
+    private static final class StreamedRangeReader implements AutoCloseable {
+        private final RequestStream<RangeRequest> stream;
+        private final CompletableFuture<Scan.Page> endOfStream = new CompletableFuture<>();
+        private volatile CompletableFuture<Scan.Page> requestedPage = endOfStream;
+
+        StreamedRangeReader(KvRpc rpc, RangeRequest request) {
+            this.stream = rpc.rangeStream(request, new PageListener());
+        }
+
+        /** Call this only after the previous page has arrived. */
+        CompletableFuture<Scan.Page> next() {
+            CompletableFuture<Scan.Page> page = new CompletableFuture<>();
+            requestedPage = page;
+            stream.request(1);
+            return page.applyToEither(endOfStream, Function.identity());
+        }
+
+        @Override
+        public void close() {
+            stream.close();
+        }
+
+        private final class PageListener implements StreamListener<RangeStreamResponse> {
+            @Override
+            public void onMessage(RangeStreamResponse message) {
+                requestedPage.complete(new Scan.Page(message.getRangeResponse(), false));
+            }
+
+            @Override
+            public void onEnd(Optional<CallFailedException> failure) {
+                failure.ifPresentOrElse(
+                        endOfStream::completeExceptionally,
+                        () -> endOfStream.complete(new Scan.Page(RangeResponse.getDefaultInstance(), true)));
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package dev.pharos.client.lease;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.Namespace;
+import dev.pharos.client.lease.RenewalRequest.RenewalResult;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.Endpoint;

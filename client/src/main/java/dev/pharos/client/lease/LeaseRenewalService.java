@@ -4,6 +4,8 @@ import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.client.lease.RenewalRequest.RenewalResult;
+import dev.pharos.client.lease.RenewalScheduler.SerialScheduler;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
@@ -16,6 +18,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
@@ -147,5 +151,39 @@ public final class LeaseRenewalService implements AutoCloseable {
                 .exceptionally(failure -> null)
                 .completeOnTimeout(null, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
+    }
+
+    /** A {@link SerialScheduler} on the client's event loop, which ends with the client. */
+    private static final class EventLoopScheduler implements SerialScheduler {
+        private final ScheduledExecutorService eventLoop;
+        private final long origin = System.nanoTime();
+
+        EventLoopScheduler(ScheduledExecutorService eventLoop) {
+            this.eventLoop = eventLoop;
+        }
+
+        @Override
+        public long now() {
+            return System.nanoTime() - origin;
+        }
+
+        @Override
+        public boolean execute(Runnable task) {
+            try {
+                eventLoop.execute(task);
+                return true;
+            } catch (RejectedExecutionException closed) {
+                return false;
+            }
+        }
+
+        @Override
+        public Future<?> schedule(long when, Runnable task) {
+            try {
+                return eventLoop.schedule(task, when - now(), TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException closed) {
+                return CompletableFuture.completedFuture(null);
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package dev.pharos.client.lease;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.client.lease.RenewalRequest.RenewalResult;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.Internal;

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  *     +------------ HELD ------------------+------- UNCERTAIN --------+- LOST
  * </pre>
  *
- * @param renewedAt when the last successful renewal was sent, by the clock of the {@link SerialScheduler}
+ * @param renewedAt when the last successful renewal was sent, by the clock of the {@code SerialScheduler}
  * @param ttlNanos the granted TTL
  */
 record LeaseValidity(long renewedAt, long ttlNanos) {

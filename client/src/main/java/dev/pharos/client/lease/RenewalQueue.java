@@ -1,5 +1,7 @@
 package dev.pharos.client.lease;
 
+import dev.pharos.client.lease.RenewalRequest.RenewalResult;
+import dev.pharos.client.lease.RenewalScheduler.SerialScheduler;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.internal.RetryPolicy;

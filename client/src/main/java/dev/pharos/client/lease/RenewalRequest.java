@@ -62,4 +62,20 @@ final class RenewalRequest {
     void fail(CallFailedException failure) {
         answer.completeExceptionally(failure);
     }
+
+    /**
+     * A server's response to a renewal.
+     *
+     * @param sentAt when the renewal was sent, by the clock of the {@code SerialScheduler}
+     */
+    record RenewalResult(long sentAt, LeaseKeepAliveResponse message) {
+        /** False if the lease doesn't exist. */
+        boolean isAlive() {
+            return message.getTTL() > 0;
+        }
+
+        LeaseValidity validity() {
+            return LeaseValidity.ofSeconds(sentAt, message.getTTL());
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.client.lease;
 
+import dev.pharos.client.lease.RenewalRequest.RenewalResult;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import java.util.Comparator;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -170,5 +172,17 @@ final class RenewalScheduler {
         } else {
             lease.markLost(LeaseLossReason.EXPIRED_OR_REVOKED);
         }
+    }
+
+    /** Runs tasks one after the other, schedules them and tells the time. Thread-safe. */
+    interface SerialScheduler {
+        /** Returns monotonic time in nanoseconds, which adjustments of the system clock don't change. */
+        long now();
+
+        /** Runs a task after those submitted before. Returns false if the client is closed and the task will not run. */
+        boolean execute(Runnable task);
+
+        /** Runs a task at this time of {@link #now}. Cancel the future if it is no longer needed. */
+        Future<?> schedule(long when, Runnable task);
     }
 }

@@ -2,6 +2,7 @@ package dev.pharos.client.lease;
 
 import dev.pharos.client.internal.channel.RequestStream;
 import dev.pharos.client.internal.channel.StreamListener;
+import dev.pharos.client.lease.RenewalScheduler.SerialScheduler;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;

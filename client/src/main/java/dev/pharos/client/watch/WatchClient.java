@@ -103,4 +103,17 @@ public final class WatchClient implements AutoCloseable {
                 session -> session.execute(() -> session.end(CallFailedException.clientClosed(Outcome.NOT_APPLIED))));
         stream.close();
     }
+
+    /**
+     * How long a watch tries to start.
+     *
+     * @hidden
+     */
+    @Internal
+    public enum WatchStartPolicy {
+        /** Fails after one call timeout. */
+        ONE_CALL,
+        /** Retries until it is closed or rejected. */
+        ENDLESS
+    }
 }

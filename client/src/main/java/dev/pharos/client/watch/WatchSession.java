@@ -2,6 +2,7 @@ package dev.pharos.client.watch;
 
 import dev.pharos.client.internal.watch.ResumingWatchStream;
 import dev.pharos.client.internal.watch.SelectiveListener;
+import dev.pharos.client.internal.watch.StreamWatch;
 import dev.pharos.client.internal.watch.WatchNotification;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
@@ -9,16 +10,27 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchBatch.Origin;
+import dev.pharos.client.watch.WatchClient.WatchStartPolicy;
 import dev.pharos.client.watch.WatchOptions.Option;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CallHeaders;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import dev.pharos.wire.value.Bytes;
 import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -422,5 +434,282 @@ final class WatchSession {
         }
         ready.completeExceptionally(reason);
         catchUpRequests.failAll(reason);
+    }
+
+    /**
+     * The keys that exist according to the events delivered to a listener, each with the revision of its last write. A
+     * difference in either direction counts as a change, because a restored backup brings back old revisions. If the watch
+     * never resynchronises, only the number of keys is stored.
+     */
+    private static final class KnownKeys {
+        private final Map<Bytes, Long> revisions = new HashMap<>();
+        private final boolean storesKeys;
+        private long count;
+
+        KnownKeys(boolean storesKeys) {
+            this.storesKeys = storesKeys;
+        }
+
+        long count() {
+            return count;
+        }
+
+        /** Replaces everything with this state. */
+        void replace(GetResult state) {
+            revisions.clear();
+            count = state.count();
+            state.keyValues().forEach(this::remember);
+        }
+
+        void apply(WatchEvent event) {
+            if (event.isDelete()) {
+                count--;
+                revisions.remove(event.key());
+            } else {
+                count += event.isCreation() ? 1 : 0;
+                remember(event.keyValue());
+            }
+        }
+
+        private void remember(KeyValue entry) {
+            if (storesKeys) {
+                revisions.put(entry.key().compact(), entry.modRevision());
+            }
+        }
+
+        /** Returns the lowest revision of all keys that differ from the known ones; empty if there is no difference. */
+        OptionalLong oldestChange(GetResult current) {
+            return current.keyValues().stream()
+                    .filter(this::isChanged)
+                    .mapToLong(KeyValue::modRevision)
+                    .min();
+        }
+
+        private boolean isChanged(KeyValue entry) {
+            Long known = revisions.get(entry.key());
+            return known == null || known != entry.modRevision();
+        }
+
+        /**
+         * Returns the events that lead from the known state to the current one.
+         *
+         * @param current the current keys, without values
+         * @param written all keys that have changed, with their values; may contain others
+         */
+        List<WatchEvent> difference(GetResult current, List<KeyValue> written) {
+            List<WatchEvent> changes = new ArrayList<>(
+                    WatchEvent.puts(written.stream().filter(this::isChanged).toList()));
+            Set<Bytes> missing = new HashSet<>(revisions.keySet());
+            current.keyValues().forEach(entry -> missing.remove(entry.key()));
+            missing.forEach(key -> changes.add(WatchEvent.delete(key, current.revision())));
+            return changes;
+        }
+    }
+
+    /** The pending {@link Watcher#syncAsync} calls of a watch. Thread-safe. */
+    private static final class CatchUpRequests {
+        private final Queue<PendingCatchUp> pending = new ConcurrentLinkedQueue<>();
+
+        /** @param newest the newest of the watched keys, and the number of keys, at the time of the call */
+        void add(GetResult newest, CompletableFuture<Long> answer) {
+            long written = newest.first().map(pair -> pair.modRevision()).orElse(0L);
+            pending.add(new PendingCatchUp(newest.revision(), newest.count(), written, answer));
+        }
+
+        boolean isEmpty() {
+            return pending.isEmpty();
+        }
+
+        /**
+         * Completes the calls whose state the listener has reached.
+         *
+         * @param delivered the revision up to which all events have been delivered
+         * @param knownKeys the number of keys that exist according to these events
+         * @return the highest revision whose state was reported to a caller; 0 if there is none
+         */
+        long completeReached(long delivered, long knownKeys) {
+            pending.removeIf(up -> up.answer.isDone());
+            List<PendingCatchUp> reached = pending.stream()
+                    .filter(up -> up.isReached(delivered, knownKeys))
+                    .toList();
+            pending.removeAll(reached);
+            reached.forEach(up -> up.answer.complete(Math.max(delivered, up.revision)));
+            return reached.stream().mapToLong(PendingCatchUp::revision).max().orElse(0);
+        }
+
+        void failAll(Throwable reason) {
+            pending.removeIf(up -> {
+                up.answer.completeExceptionally(reason);
+                return true;
+            });
+        }
+
+        /**
+         * At {@code revision} there were {@code count} keys, and the last write to them was at {@code written}. A listener
+         * that got this write knows the current value of each of those keys. If it also knows no more keys than that, it
+         * has got all deletions, too.
+         */
+        private record PendingCatchUp(long revision, long count, long written, CompletableFuture<Long> answer) {
+            boolean isReached(long delivered, long knownKeys) {
+                return delivered >= revision || (delivered >= written && knownKeys == count);
+            }
+        }
+    }
+
+    /**
+     * Holds back events after {@link Watcher#syncAsync} has reported a state that the listener knows only in effect: keys
+     * may have been created and deleted before it that the listener has not heard of yet. Those events are delivered in one
+     * batch once the keys are deleted again. Otherwise the listener's copy would go back to an earlier state. Owner: the
+     * {@link WatchSession}.
+     */
+    static final class CatchUpBuffer {
+        /** Events are delivered when there are this many, even if that shows an earlier state. */
+        private static final int MAX_EVENTS = 10_000;
+
+        private final List<WatchEvent> buffered = new ArrayList<>();
+
+        /** The number of keys that the buffered events create and don't delete again. */
+        private long createdKeys;
+
+        private long end;
+
+        /** @param revision the revision of the reported state */
+        void holdUntil(long revision) {
+            end = Math.max(end, revision);
+        }
+
+        /** Drops the buffered events, because they will be read again or are no longer needed. */
+        void clear() {
+            buffered.clear();
+            createdKeys = 0;
+        }
+
+        /**
+         * Adds events, and returns whether to hold them back for now.
+         *
+         * @param revision the revision up to which all events have been received
+         */
+        boolean hold(List<WatchEvent> events, long revision) {
+            buffered.addAll(events);
+            for (WatchEvent event : events) {
+                if (event.isDelete()) {
+                    createdKeys--;
+                } else if (event.isCreation()) {
+                    createdKeys++;
+                }
+            }
+            return revision < end && createdKeys != 0 && buffered.size() < MAX_EVENTS;
+        }
+
+        /** Removes and returns the buffered events. */
+        List<WatchEvent> drain() {
+            List<WatchEvent> all = List.copyOf(buffered);
+            clear();
+            return all;
+        }
+    }
+
+    /**
+     * A watch on the servers that buffers notifications until its {@link WatchSession} has delivered them. If the buffer is
+     * full, it cancels the watch; the session opens a new one after it has delivered the buffer.
+     */
+    private static final class BufferedWatch implements Consumer<WatchNotification> {
+        private static final long MAX_BYTES = 1L << 20;
+
+        private final WatchSession session;
+        private final AtomicLong waitingBytes = new AtomicLong();
+
+        /** No more notifications are accepted. Owned by the event loop. */
+        private boolean isFull;
+
+        /** The history that the delivered revisions belong to. */
+        private volatile ClusterEpoch epoch;
+
+        private volatile @Nullable StreamWatch watch;
+        private volatile boolean isClosed;
+
+        /** @param epoch the epoch of the events delivered so far, to continue with them */
+        BufferedWatch(WatchSession session, ClusterEpoch epoch) {
+            this.session = session;
+            this.epoch = epoch;
+        }
+
+        void open(WatchCreateRequest request) {
+            StreamWatch streamWatch =
+                    session.stream().open(request, this, session.options().maxRevisionBytes());
+            watch = streamWatch;
+            if (isClosed) {
+                streamWatch.cancel();
+            }
+        }
+
+        /** Cancels the watch and drops everything that has not been delivered yet. */
+        void close() {
+            isClosed = true;
+            StreamWatch streamWatch = watch;
+            if (streamWatch != null) {
+                streamWatch.cancel();
+            }
+        }
+
+        boolean isClosed() {
+            return isClosed;
+        }
+
+        ClusterEpoch epoch() {
+            return epoch;
+        }
+
+        @Override
+        public void accept(WatchNotification notification) {
+            if (isFull || isClosed) {
+                return;
+            }
+            if (notification.isCreation()) {
+                onCreated(notification);
+                return;
+            }
+            // This stream requests no progress, so the member has sent it as a confirmation.
+            if (notification.isProgressOfAll()) {
+                long arrival = System.nanoTime();
+                execute(() -> session.onConfirmed(notification, arrival));
+                return;
+            }
+            long size = notification
+                    .response()
+                    .map(response -> (long) response.getSerializedSize())
+                    .orElse(0L);
+            isFull = waitingBytes.addAndGet(size) > MAX_BYTES && !notification.isEnd();
+            execute(() -> {
+                waitingBytes.addAndGet(-size);
+                session.onNotification(notification);
+            });
+            if (isFull) {
+                notification.watch().cancel();
+                execute(session::openWatch);
+            }
+        }
+
+        /** After a reconnect, checks that the server has the same history and is at least as far as the previous one. */
+        private void onCreated(WatchNotification notification) {
+            ResponseHeader header = notification.response().orElseThrow().getHeader();
+            ClusterEpoch current = ClusterEpoch.of(header);
+            if (!current.continues(epoch)) {
+                execute(session::checkClusterEpoch);
+                return;
+            }
+            boolean isBehind = header.getRevision() + 1 < notification.watch().nextRevision();
+            int generation = session.stream().generation();
+            execute(() -> session.onCreated(generation, isBehind));
+            epoch = current;
+        }
+
+        private void execute(Runnable step) {
+            session.execute(() -> {
+                if (!isClosed) {
+                    step.run();
+                }
+            });
+        }
     }
 }

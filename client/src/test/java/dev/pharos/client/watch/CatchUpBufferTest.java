@@ -3,6 +3,7 @@ package dev.pharos.client.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.client.watch.WatchSession.CatchUpBuffer;
 import dev.pharos.wire.value.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package dev.pharos.client.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.client.watch.RangeSnapshotReader.ConcurrencyLimiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

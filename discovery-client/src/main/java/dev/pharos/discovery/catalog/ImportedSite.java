@@ -1,6 +1,7 @@
 package dev.pharos.discovery.catalog;
 
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.discovery.catalog.ServiceCatalog.SiteOverlay;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.FailoverPolicy;
 import dev.pharos.formats.registry.FailoverPolicy.Site;

@@ -2,6 +2,7 @@ package dev.pharos.discovery.catalog;
 
 import com.google.common.collect.Sets;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
@@ -20,9 +21,14 @@ import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixCache.InitialState;
 import dev.pharos.recipes.cache.PrefixSnapshot;
 import dev.pharos.wire.Internal;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -32,6 +38,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -40,6 +47,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 
@@ -520,5 +528,105 @@ public final class ServiceCatalog implements AutoCloseable {
         sites.close();
         cache.close();
         keySpace.close();
+    }
+
+    /** Changes the services of a {@link ServiceCatalog} by what is known of other sites. Guarded by its monitor. */
+    interface SiteOverlay {
+        /** Changes nothing. */
+        SiteOverlay NONE = (service, stored) -> stored;
+
+        /** Returns the service as callers see it. It is called after each change of the stored one. */
+        ServiceSnapshot apply(String service, ServiceSnapshot stored);
+
+        /** Completes when the registry has sent what the services so far need. Empty if they need nothing. */
+        default Optional<CompletableFuture<?>> whenLoaded() {
+            return Optional.empty();
+        }
+
+        /** Completes when the overlay knows all changes made before this call. Empty if it follows none. */
+        default Optional<CompletableFuture<?>> syncAsync() {
+            return Optional.empty();
+        }
+
+        /** Returns the site of all services, if the catalog is one of another site. Needs no monitor. */
+        default Optional<SiteShare> source() {
+            return Optional.empty();
+        }
+
+        /** Returns why the registry refuses to send the keys about other sites; empty if it doesn't. */
+        default Optional<String> refusal() {
+            return Optional.empty();
+        }
+
+        default void close() {}
+    }
+
+    /**
+     * Connects to the instances that self-preservation keeps, to find dead ones. If the connection is refused, the instance
+     * is dead: its machine answers, but no program listens at the port any more. A timeout proves nothing, and neither does
+     * a connection: a proxy in between may accept it for a dead instance.
+     *
+     * <p>Thread-safe: guarded by this object's monitor. Up to 16 threads connect while there are instances to probe.
+     */
+    private static final class LostInstanceProber {
+        private static final int MAX_THREADS = 16;
+        private static final int CONNECT_TIMEOUT_MILLIS = 1000;
+        private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+        private final Consumer<ServiceInstance> onRefused;
+        private final Executor executor = CallbackThreadPool.create();
+        private final Queue<ServiceInstance> pending = new ArrayDeque<>();
+        /** When each preserved instance was last probed, on the monotonic clock. */
+        private final Map<ServiceInstance, Long> lastProbed = new HashMap<>();
+
+        private int activeThreads;
+
+        LostInstanceProber(Consumer<ServiceInstance> onRefused) {
+            this.onRefused = onRefused;
+        }
+
+        /** Probes the instances that weren't probed recently. Doesn't block. */
+        synchronized void probe(Collection<ServiceInstance> preserved) {
+            lastProbed.keySet().retainAll(preserved);
+            pending.retainAll(preserved);
+            long now = System.nanoTime();
+            for (ServiceInstance instance : preserved) {
+                Long last = lastProbed.get(instance);
+                if (last == null || now - last > PROBE_INTERVAL_NANOS) {
+                    lastProbed.put(instance, now);
+                    pending.add(instance);
+                }
+            }
+            for (; activeThreads < Math.min(MAX_THREADS, pending.size()); activeThreads++) {
+                executor.execute(this::runProbes);
+            }
+        }
+
+        private void runProbes() {
+            for (ServiceInstance next = nextInstance(); next != null; next = nextInstance()) {
+                if (isRefused(next)) {
+                    onRefused.accept(next);
+                }
+            }
+        }
+
+        private synchronized @Nullable ServiceInstance nextInstance() {
+            ServiceInstance next = pending.poll();
+            if (next == null) {
+                activeThreads--;
+            }
+            return next;
+        }
+
+        private static boolean isRefused(ServiceInstance instance) {
+            try (Socket socket = new Socket()) {
+                socket.connect(new InetSocketAddress(instance.host(), instance.port()), CONNECT_TIMEOUT_MILLIS);
+                return false;
+            } catch (ConnectException refused) {
+                return true;
+            } catch (IOException undecided) {
+                return false;
+            }
+        }
     }
 }

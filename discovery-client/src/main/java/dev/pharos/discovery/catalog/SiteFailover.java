@@ -2,6 +2,7 @@ package dev.pharos.discovery.catalog;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pharos.discovery.catalog.ServiceCatalog.SiteOverlay;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.FailoverPolicy;
 import dev.pharos.formats.registry.FailoverPolicy.Division;

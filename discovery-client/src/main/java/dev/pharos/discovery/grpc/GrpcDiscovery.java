@@ -6,7 +6,10 @@ import dev.pharos.formats.registry.ServiceInstance;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
+import java.net.URI;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates gRPC channels to services by name.
@@ -62,5 +65,42 @@ public final class GrpcDiscovery {
      */
     public static NameResolverProvider nameResolverProvider(ServiceLocator locator) {
         return new ServiceNameResolverProvider(locator);
+    }
+
+    /** gRPC name resolver provider for {@code pharos:} targets. */
+    private static final class ServiceNameResolverProvider extends NameResolverProvider {
+        private static final int DEFAULT_PRIORITY = 5;
+
+        private final ServiceLocator locator;
+
+        ServiceNameResolverProvider(ServiceLocator locator) {
+            this.locator = locator;
+        }
+
+        @Override
+        public String getDefaultScheme() {
+            return ServiceTarget.SCHEME;
+        }
+
+        /** Returns null for other schemes, as gRPC requires. */
+        @Override
+        public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
+            if (!ServiceTarget.SCHEME.equals(target.getScheme())) {
+                return null;
+            }
+            ServiceTarget serviceTarget = ServiceTarget.parse(target);
+            return new ServiceNameResolver(
+                    locator.service(serviceTarget.service()), serviceTarget, args.getOffloadExecutor());
+        }
+
+        @Override
+        protected boolean isAvailable() {
+            return true;
+        }
+
+        @Override
+        protected int priority() {
+            return DEFAULT_PRIORITY;
+        }
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.discovery.grpc;
 
+import dev.pharos.discovery.grpc.PharosLoadBalancer.CallOutcomeTracer;
+import dev.pharos.discovery.grpc.PharosLoadBalancer.ConnectedInstances;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
 import dev.pharos.discovery.loadbalancer.WeightedInstance;

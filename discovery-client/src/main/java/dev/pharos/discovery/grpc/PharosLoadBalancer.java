@@ -1,17 +1,29 @@
 package dev.pharos.discovery.grpc;
 
 import dev.pharos.discovery.grpc.ServiceNameResolver.ResolvedService;
+import dev.pharos.discovery.loadbalancer.PickedInstance;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
+import dev.pharos.discovery.loadbalancer.WeightedInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.SiteShare;
+import io.grpc.Attributes;
+import io.grpc.ClientStreamTracer;
+import io.grpc.ClientStreamTracer.StreamInfo;
 import io.grpc.ConnectivityState;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.LoadBalancer;
+import io.grpc.LoadBalancer.Subchannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -123,5 +135,111 @@ final class PharosLoadBalancer extends LoadBalancer {
     public void shutdown() {
         connections.values().forEach(InstanceConnection::close);
         connections.clear();
+    }
+
+    /**
+     * Deterministic subsetting: limits a channel to 100 instances if a service has more. Each channel gets another subset,
+     * so that all instances get their share of calls. When instances come or go, a subset hardly changes.
+     *
+     * @param seed random, one per channel
+     */
+    record SubsetSelector(long seed) {
+        static final int MAX_INSTANCES = 100;
+
+        /**
+         * Selects up to 100 callable instances, and the same proportion of the others, so that the proportions of the zones
+         * stay the same.
+         */
+        ServiceSnapshot select(ServiceSnapshot all, Set<String> callable) {
+            if (callable.size() <= MAX_INSTANCES) {
+                return all;
+            }
+            List<ServiceInstance> ranked = all.instances().stream()
+                    .sorted(Comparator.comparingLong(this::rank))
+                    .toList();
+            ServiceSnapshot subset = all;
+            int selected = 0;
+            for (ServiceInstance instance : ranked) {
+                if (selected == MAX_INSTANCES) {
+                    subset = subset.without(instance.id());
+                } else if (callable.contains(instance.id())) {
+                    selected++;
+                }
+            }
+            return subset;
+        }
+
+        private long rank(ServiceInstance instance) {
+            return new SplittableRandom(seed ^ instance.id().hashCode()).nextLong();
+        }
+    }
+
+    /**
+     * The instances to which a channel has a ready connection, at one moment. Immutable.
+     *
+     * @param snapshot all instances. Those without a connection have the status {@code FAILING}, but still count as part of
+     *     their zone
+     * @param connected the ready subchannels by instance id
+     */
+    record ConnectedInstances(ServiceSnapshot snapshot, Map<String, Subchannel> connected) {
+        static final ConnectedInstances NONE = new ConnectedInstances(ServiceSnapshot.EMPTY, Map.of());
+
+        ConnectedInstances {
+            connected = Map.copyOf(connected);
+        }
+
+        static ConnectedInstances of(ServiceSnapshot all, Map<String, InstanceConnection> connections) {
+            ServiceSnapshot snapshot = all;
+            Map<String, Subchannel> connected = new HashMap<>();
+            for (ServiceInstance instance : all.available()) {
+                InstanceConnection connection = connections.get(instance.id());
+                if (connection != null && connection.isReady()) {
+                    connected.put(instance.id(), connection.subchannel());
+                } else {
+                    snapshot = snapshot.with(instance.withStatus(InstanceStatus.FAILING));
+                }
+            }
+            return new ConnectedInstances(snapshot, connected);
+        }
+    }
+
+    /** Reports the outcome of a call to the load balancer. A call that never reached the instance isn't counted. */
+    static final class CallOutcomeTracer extends ClientStreamTracer.Factory {
+        private final ServiceLoadBalancer balancer;
+        private final WeightedInstance instance;
+
+        CallOutcomeTracer(ServiceLoadBalancer balancer, WeightedInstance instance) {
+            this.balancer = balancer;
+            this.instance = instance;
+        }
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                private volatile @Nullable PickedInstance pick;
+
+                @Override
+                public void streamCreated(Attributes connection, Metadata sent) {
+                    pick = balancer.startCall(instance);
+                }
+
+                @Override
+                public void streamClosed(Status status) {
+                    PickedInstance picked = pick;
+                    if (picked != null) {
+                        report(picked, status);
+                    }
+                }
+            };
+        }
+
+        /** With any other status the instance works: the caller made an invalid request. */
+        private static void report(PickedInstance pick, Status status) {
+            switch (status.getCode()) {
+                case UNAVAILABLE, DEADLINE_EXCEEDED, INTERNAL, UNKNOWN, DATA_LOSS -> pick.failed();
+                case CANCELLED -> pick.cancelled();
+                default -> pick.succeeded();
+            }
+        }
     }
 }

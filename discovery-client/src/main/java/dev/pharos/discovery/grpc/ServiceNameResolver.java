@@ -9,8 +9,16 @@ import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -137,6 +145,42 @@ final class ServiceNameResolver extends NameResolver {
         listener = null;
         if (subscription != null) {
             subscription.close();
+        }
+    }
+
+    /** Resolves the hosts of instances, and returns the last known addresses if DNS fails. Not thread-safe. */
+    private static final class CachingHostResolver {
+        private static final System.Logger LOG = System.getLogger(CachingHostResolver.class.getName());
+
+        private Map<String, List<InetAddress>> lastResolved = Map.of();
+
+        /** Returns an address group per instance, without the instances whose host has no address. May query DNS. */
+        List<EquivalentAddressGroup> resolve(List<ServiceInstance> instances, ServiceTarget target) {
+            Map<String, List<InetAddress>> resolved = new HashMap<>();
+            List<EquivalentAddressGroup> groups = new ArrayList<>();
+            for (ServiceInstance instance : instances) {
+                List<SocketAddress> addresses = resolved.computeIfAbsent(instance.host(), this::lookup).stream()
+                        .<SocketAddress>map(address -> new InetSocketAddress(address, target.portOf(instance)))
+                        .toList();
+                if (!addresses.isEmpty()) {
+                    Attributes attributes = Attributes.newBuilder()
+                            .set(GrpcDiscovery.INSTANCE, instance)
+                            .build();
+                    groups.add(new EquivalentAddressGroup(addresses, attributes));
+                }
+            }
+            lastResolved = resolved;
+            return groups;
+        }
+
+        private List<InetAddress> lookup(String host) {
+            try {
+                return List.of(InetAddress.getAllByName(host));
+            } catch (UnknownHostException unknown) {
+                Optional<List<InetAddress>> previous = Optional.ofNullable(lastResolved.get(host));
+                LOG.log(System.Logger.Level.WARNING, "cannot resolve host {0}; last known addresses: {1}", host, previous);
+                return previous.orElse(List.of());
+            }
         }
     }
 }

@@ -4,15 +4,27 @@ import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.health.probe.Health;
+import dev.pharos.discovery.health.probe.Probe;
+import dev.pharos.discovery.health.probe.ProbeResult;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Monitors the health of this program, or one beside it, with periodic checks. The worst check counts.
@@ -182,5 +194,340 @@ public final class HealthMonitor implements AutoCloseable {
     @Override
     public String toString() {
         return "HealthMonitor of " + runners.size() + " checks: " + state.toProbeResult();
+    }
+
+    /** Runs a health check periodically, one run at a time. Thread-safe: guarded by this object's monitor. */
+    // The ignored futures are the last stages of their chains.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private static final class HealthCheckRunner {
+        private static final double MIN_JITTER = 0.9;
+        private static final double MAX_JITTER = 1.1;
+
+        private final HealthCheck check;
+        private final Executor executor;
+        private final Runnable onResult;
+        private final RiseFallFilter filter;
+
+        private @Nullable ProbeRun run;
+        private CompletableFuture<Void> timer = CompletableFuture.completedFuture(null);
+        private long startedNanos;
+        private boolean isRunning;
+        /** Whether the probe reported a change since the run started. */
+        private boolean isRerunRequested;
+
+        private boolean closed;
+        private volatile boolean hasResult;
+        private volatile HealthCheckState state;
+
+        HealthCheckRunner(HealthCheck check, Executor executor, Runnable onResult) {
+            this.check = check;
+            this.executor = executor;
+            this.onResult = onResult;
+            this.filter = new RiseFallFilter(check.rise(), check.fall());
+            ProbeResult initial = ProbeResult.failing("not checked yet");
+            this.state = new HealthCheckState(check.name(), initial, initial, Instant.now());
+        }
+
+        void start() {
+            check.probe().onChange(this::runEarly);
+            runProbe();
+        }
+
+        boolean hasResult() {
+            return hasResult;
+        }
+
+        HealthCheckState state() {
+            return state;
+        }
+
+        private synchronized void runEarly() {
+            isRerunRequested = true;
+            runProbe();
+        }
+
+        private synchronized void runProbe() {
+            if (isRunning || closed) {
+                return;
+            }
+            isRunning = true;
+            isRerunRequested = false;
+            startedNanos = System.nanoTime();
+            timer.cancel(false);
+            if (run != null && run.isRunning()) {
+                complete(ProbeResult.failing("the previous run has not ended yet"));
+            } else {
+                run = ProbeRun.start(check.probe(), check.timeout(), executor);
+                run.result().thenAccept(this::complete);
+            }
+        }
+
+        private void complete(ProbeResult latest) {
+            synchronized (this) {
+                if (closed) {
+                    return;
+                }
+                state = new HealthCheckState(
+                        check.name(), filter.update(latest.limitedTo(check.worstHealth())), latest, Instant.now());
+                hasResult = true;
+                isRunning = false;
+                timer = new CompletableFuture<Void>().completeOnTimeout(null, delayNanos(), TimeUnit.NANOSECONDS);
+                timer.thenRun(this::runProbe);
+            }
+            onResult.run();
+        }
+
+        /** Randomises the interval, so that checks that started together spread out. */
+        private long delayNanos() {
+            if (isRerunRequested) {
+                return 0;
+            }
+            double jitter = ThreadLocalRandom.current().nextDouble(MIN_JITTER, MAX_JITTER);
+            long elapsed = System.nanoTime() - startedNanos;
+            return Math.max(0, (long) (check.interval().toNanos() * jitter) - elapsed);
+        }
+
+        synchronized void close() {
+            closed = true;
+            timer.cancel(false);
+            if (run != null) {
+                run.cancel();
+            }
+            executor.execute(check.probe()::close);
+        }
+    }
+
+    /** Delays recovery from flapping, as {@link FlapDampingOptions} describes. Not thread-safe. */
+    static final class FlapDamper {
+        private final FlapDampingOptions options;
+
+        private Health published = Health.PASSING;
+        /** The decayed number of falls, as of {@link #asOfNanos}. */
+        private double falls;
+
+        private long asOfNanos;
+        private boolean isDamping;
+
+        FlapDamper(FlapDampingOptions options, long nowNanos) {
+            this.options = options;
+            this.asOfNanos = nowNanos;
+        }
+
+        /** Takes the current health and returns the one to publish. */
+        Health update(Health current, long nowNanos) {
+            falls *= Math.pow(
+                    0.5, (double) (nowNanos - asOfNanos) / options.halfLife().toNanos());
+            asOfNanos = nowNanos;
+            if (current.isWorseThan(published)) {
+                falls = Math.min(falls + 1, 2.0 * options.toleratedFalls());
+                isDamping = isDamping || falls > options.toleratedFalls();
+                published = current;
+            }
+            isDamping = isDamping && falls > options.toleratedFalls() / 2.0;
+            if (!isDamping) {
+                published = current;
+            }
+            return published;
+        }
+    }
+
+    /** A listener that gets one state at a time. While it is busy, a newer state replaces the waiting one. Thread-safe. */
+    private static final class ConflatingListener implements Subscription {
+        private final Consumer<HealthState> consumer;
+        private final Executor executor;
+        private final AtomicReference<@Nullable HealthState> next = new AtomicReference<>();
+        private volatile boolean closed;
+
+        ConflatingListener(Consumer<HealthState> consumer, Executor executor) {
+            this.consumer = consumer;
+            this.executor = executor;
+        }
+
+        void offer(HealthState state) {
+            if (next.getAndSet(state) == null) {
+                executor.execute(this::deliver);
+            }
+        }
+
+        private void deliver() {
+            HealthState latest = next.getAndSet(null);
+            if (latest != null && !closed) {
+                consumer.accept(latest);
+            }
+        }
+
+        boolean isClosed() {
+            return closed;
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+        }
+    }
+
+    /**
+     * One run of a probe, with a timeout that holds whatever the probe does.
+     *
+     * <p>The timeout starts when the probe starts, since a thread may start late if CPU time is short. If the timer itself
+     * fires late, this program was suspended and the probe couldn't answer either; the timeout then starts again.
+     * Thread-safe: guarded by this object's monitor.
+     */
+    // The ignored futures are the last stages of their chains.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    static final class ProbeRun implements Runnable {
+        /**
+         * How often the timeout can start again: enough for a program that gets hardly any CPU time, and finite for all
+         * others.
+         */
+        private static final int MAX_EXTENSIONS = 5;
+
+        private final Probe probe;
+        private final long timeoutNanos;
+        private final LongSupplier clock;
+        private final CompletableFuture<ProbeResult> result = new CompletableFuture<>();
+        /** The thread that runs the probe; null if none does. */
+        private @Nullable Thread thread;
+
+        private ProbeRun(Probe probe, Duration timeout, LongSupplier clock) {
+            this.probe = probe;
+            this.timeoutNanos = timeout.toNanos();
+            this.clock = clock;
+        }
+
+        static ProbeRun start(Probe probe, Duration timeout, Executor executor) {
+            return start(probe, timeout, executor, System::nanoTime);
+        }
+
+        static ProbeRun start(Probe probe, Duration timeout, Executor executor, LongSupplier clock) {
+            ProbeRun run = new ProbeRun(probe, timeout, clock);
+            run.result.whenComplete((found, cancelled) -> run.interrupt());
+            try {
+                executor.execute(run);
+            } catch (OutOfMemoryError exhausted) {
+                // There may be a thread for the next run, so this one must only fail.
+                run.result.complete(ProbeResult.failing(exhausted));
+            }
+            return run;
+        }
+
+        /** Completes on the thread of the probe or on the JVM's timer thread. */
+        CompletableFuture<ProbeResult> result() {
+            return result;
+        }
+
+        /** Whether the probe still runs. It may do so after the timeout, if it ignores interruption. */
+        synchronized boolean isRunning() {
+            return thread != null;
+        }
+
+        void cancel() {
+            result.cancel(false);
+        }
+
+        @Override
+        public void run() {
+            if (attach()) {
+                startTimeout(0);
+                ProbeResult found = runProbe();
+                detach();
+                result.complete(found);
+            }
+        }
+
+        private void startTimeout(int extensions) {
+            long dueNanos = clock.getAsLong() + timeoutNanos;
+            CompletableFuture<Void> timer =
+                    new CompletableFuture<Void>().completeOnTimeout(null, timeoutNanos, TimeUnit.NANOSECONDS);
+            timer.thenRun(() -> {
+                boolean wasSuspended = clock.getAsLong() - dueNanos > timeoutNanos / 2;
+                if (wasSuspended && extensions < MAX_EXTENSIONS) {
+                    startTimeout(extensions + 1);
+                } else {
+                    long millis = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
+                    result.complete(ProbeResult.failing("no answer within " + millis + " ms"));
+                }
+            });
+            result.whenComplete((found, cancelled) -> timer.cancel(false));
+        }
+
+        private synchronized boolean attach() {
+            if (result.isDone()) {
+                return false;
+            }
+            thread = Thread.currentThread();
+            return true;
+        }
+
+        private ProbeResult runProbe() {
+            try {
+                return Objects.requireNonNull(probe.check(), "the probe returned null");
+            } catch (Exception | Error failure) {
+                return ProbeResult.failing(failure);
+            }
+        }
+
+        /** Ends the run on this thread, and clears an interruption that came late: the thread goes back to its pool. */
+        private synchronized void detach() {
+            thread = null;
+            Thread.interrupted();
+        }
+
+        private synchronized void interrupt() {
+            if (thread != null) {
+                thread.interrupt();
+            }
+        }
+    }
+
+    /**
+     * Applies the rise and fall thresholds to a check's results. The health declines to the best of the last {@code fall}
+     * results if all are worse than it, and improves to the worst of the last {@code rise} results if all are better. The
+     * first result counts at once. Not thread-safe.
+     */
+    static final class RiseFallFilter {
+        private final int rise;
+        private final int fall;
+        /** The latest results, newest first; as many as the thresholds need. */
+        private final Deque<ProbeResult> recent = new ArrayDeque<>();
+
+        private ProbeResult current = ProbeResult.passing();
+
+        RiseFallFilter(int rise, int fall) {
+            this.rise = rise;
+            this.fall = fall;
+        }
+
+        ProbeResult update(ProbeResult latest) {
+            boolean isFirst = recent.isEmpty();
+            recent.addFirst(latest);
+            if (recent.size() > Math.max(rise, fall)) {
+                recent.removeLast();
+            }
+            Health next = isFirst ? latest.health() : next(latest.health(), current.health());
+            current = new ProbeResult(next, reasonFor(next));
+            return current;
+        }
+
+        private Health next(Health latest, Health effective) {
+            if (latest.isWorseThan(effective) && recent.size() >= fall) {
+                Health best = recent.stream().limit(fall).map(ProbeResult::health).reduce(latest, Health::orBetter);
+                return effective.orWorse(best);
+            }
+            if (effective.isWorseThan(latest) && recent.size() >= rise) {
+                Health worst = recent.stream().limit(rise).map(ProbeResult::health).reduce(latest, Health::orWorse);
+                return effective.orBetter(worst);
+            }
+            return effective;
+        }
+
+        /** Returns the reason of the latest result that is at least as bad; without one, the reason stays. */
+        private String reasonFor(Health next) {
+            return recent.stream()
+                    .filter(probeResult -> !next.isWorseThan(probeResult.health()))
+                    .findFirst()
+                    .map(ProbeResult::reason)
+                    .orElse(current.reason());
+        }
     }
 }

@@ -2,22 +2,32 @@ package dev.pharos.discovery.registration;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.kv.Get;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.client.watch.WatchBatch;
+import dev.pharos.client.watch.WatchBatch.Origin;
+import dev.pharos.client.watch.WatchEvent;
+import dev.pharos.client.watch.WatchListener;
+import dev.pharos.client.watch.WatchOptions;
+import dev.pharos.client.watch.Watcher;
 import dev.pharos.discovery.health.FlapDampingOptions;
 import dev.pharos.discovery.health.HealthMonitor;
 import dev.pharos.discovery.health.HealthPublisher;
 import dev.pharos.discovery.internal.RegistryAccess;
 import dev.pharos.discovery.internal.SharedSessions;
+import dev.pharos.discovery.metrics.DiscoveryMeter;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.model.DiscoveryException.Reason;
 import dev.pharos.discovery.registration.AddressDetector.DetectedAddress;
+import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
+import dev.pharos.formats.registry.FailoverPolicy;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.ServiceInstance;
@@ -35,9 +45,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -446,5 +458,181 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         ServiceInstance instance = published.instance();
         String address = instance.ports().isEmpty() ? instance.host() : instance.address();
         return "Registration of " + published.label() + " at " + address + ": " + state() + reason;
+    }
+
+    /** Counts a registration by its state in {@link DiscoveryMetrics}. */
+    record RegistrationMetrics(DiscoveryMetrics metrics, String service) {
+        static RegistrationMetrics start(DiscoveryMetrics metrics, String service) {
+            metrics.add(DiscoveryMeter.PENDING, service, 1);
+            return new RegistrationMetrics(metrics, service);
+        }
+
+        void stateChanged(RegistrationState from, RegistrationState to) {
+            meterOf(from).ifPresent(meter -> metrics.add(meter, service, -1));
+            meterOf(to).ifPresent(meter -> metrics.add(meter, service, 1));
+            if (from == RegistrationState.LOST && to != RegistrationState.CLOSED && to != RegistrationState.REFUSED) {
+                metrics.add(DiscoveryMeter.REREGISTRATIONS, service, 1);
+            }
+        }
+
+        private static Optional<DiscoveryMeter> meterOf(RegistrationState state) {
+            return switch (state) {
+                case PENDING, NO_PORT -> Optional.of(DiscoveryMeter.PENDING);
+                case REGISTERED -> Optional.of(DiscoveryMeter.REGISTERED);
+                case UNCERTAIN -> Optional.of(DiscoveryMeter.UNCERTAIN);
+                case LOST -> Optional.of(DiscoveryMeter.LOST);
+                case REFUSED -> Optional.of(DiscoveryMeter.REFUSED);
+                case CLOSED -> Optional.empty();
+            };
+        }
+    }
+
+    /**
+     * The instance as it is written to the registry: combines the status that the program set, the health that checks
+     * determined, and whether the port is known. The worst one counts. Guarded by the {@link Registration}.
+     */
+    private static final class PublishedInstance {
+        private static final String NOT_CHECKED = "not checked yet";
+
+        /** With the status that the program set. */
+        private ServiceInstance instance;
+
+        private InstanceStatus health = InstanceStatus.UP;
+        private String healthReason = "";
+
+        /** Why the instance has no port; empty if it needs none. */
+        private String portProblem;
+
+        PublishedInstance(ServiceInstance instance, boolean isChecked, String portProblem) {
+            this.instance = instance;
+            this.portProblem = portProblem;
+            if (isChecked) {
+                health = InstanceStatus.FAILING;
+                healthReason = NOT_CHECKED;
+            }
+        }
+
+        ServiceInstance instance() {
+            return instance;
+        }
+
+        void setInstance(ServiceInstance next) {
+            instance = next;
+        }
+
+        /** Returns whether the change must be written: not if only the reason changed. */
+        boolean setHealth(InstanceStatus status, String reason) {
+            if (health == status && !healthReason.equals(NOT_CHECKED)) {
+                return false;
+            }
+            health = status;
+            healthReason = reason;
+            return true;
+        }
+
+        boolean isFailing() {
+            return health == InstanceStatus.FAILING;
+        }
+
+        /** Returns whether the problem changed. */
+        boolean setPortProblem(String problem) {
+            boolean isNew = !portProblem.equals(problem);
+            portProblem = problem;
+            return isNew;
+        }
+
+        /** Whether a port is needed, but not known yet. */
+        boolean isMissingPort() {
+            return instance.ports().isEmpty() && !portProblem.isEmpty();
+        }
+
+        /** Returns why the instance gets no calls, or fewer, apart from the program's own status; empty if all is well. */
+        String problem() {
+            return isMissingPort() ? portProblem : healthReason;
+        }
+
+        /** Returns the value to write to the registry. */
+        Bytes encode() {
+            ServiceInstance published =
+                    instance.withStatus(instance.status().orWorse(isMissingPort() ? InstanceStatus.FAILING : health));
+            return DiscoveryJsonCodec.encode(
+                    problem().isEmpty()
+                            ? published
+                            : published.withAttributes(published.attributes().with(InstanceAttributes.HEALTH, problem())));
+        }
+
+        String label() {
+            return instance.service() + "/" + instance.id();
+        }
+    }
+
+    /**
+     * Watches the acknowledgements of a service's consumers until all have processed a revision. Called by one thread at a
+     * time.
+     */
+    // The ignored futures are the last stages of their chains.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private static final class ConsumerAckWaiter implements WatchListener {
+        private final long revision;
+        private final String prefix;
+        private final Supplier<CompletableFuture<Boolean>> mayHaveOthers;
+        private final Map<Bytes, Long> acknowledged = new ConcurrentHashMap<>();
+        private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+        private ConsumerAckWaiter(long revision, String prefix, Supplier<CompletableFuture<Boolean>> mayHaveOthers) {
+            this.revision = revision;
+            this.prefix = prefix;
+            this.mayHaveOthers = mayHaveOthers;
+        }
+
+        /**
+         * Completes when all consumers have acknowledged the revision. Cancel the future to stop watching.
+         *
+         * @param mayHaveOthers is asked if no consumer acknowledges: whether there may be some that only read
+         */
+        static CompletableFuture<Void> whenAcked(
+                long revision, Client client, String prefix, Supplier<CompletableFuture<Boolean>> mayHaveOthers) {
+            ConsumerAckWaiter waiter = new ConsumerAckWaiter(revision, prefix, mayHaveOthers);
+            Watcher watcher = client.watchAsync(WatchOptions.prefix(prefix).withInitialState(), waiter);
+            waiter.done.whenComplete((all, failure) -> watcher.close());
+            return waiter.done;
+        }
+
+        /** Completes with whether other sites may call the service. Their callers can't acknowledge. Never fails. */
+        static CompletableFuture<Boolean> isExported(Client client, String settingsKey) {
+            return client.kv()
+                    .async()
+                    .get(Get.key(settingsKey))
+                    .thenApply(found -> found.first()
+                            .map(pair -> FailoverPolicy.of(DiscoveryJsonCodec.decodeSettings(pair.value())))
+                            .filter(FailoverPolicy::isExported)
+                            .isPresent())
+                    .exceptionally(unknown -> false);
+        }
+
+        @Override
+        public void onEvents(WatchBatch batch) {
+            if (batch.origin() == Origin.SNAPSHOT) {
+                acknowledged.clear();
+            }
+            for (WatchEvent event : batch.events()) {
+                if (event.isPut() && !DiscoveryKeys.isFenceKey(prefix, event.key())) {
+                    acknowledged.put(
+                            event.key(),
+                            ConsumerAck.parse(event.keyValue().value().toUtf8()).revision());
+                } else {
+                    acknowledged.remove(event.key());
+                }
+            }
+            if (acknowledged.isEmpty()) {
+                mayHaveOthers.get().thenAccept(isPossible -> {
+                    if (!isPossible && acknowledged.isEmpty()) {
+                        done.complete(null);
+                    }
+                });
+            } else if (acknowledged.values().stream().allMatch(acked -> acked >= revision)) {
+                done.complete(null);
+            }
+        }
     }
 }

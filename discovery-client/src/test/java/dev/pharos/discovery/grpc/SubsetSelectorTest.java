@@ -2,6 +2,7 @@ package dev.pharos.discovery.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.discovery.grpc.PharosLoadBalancer.SubsetSelector;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceStatus;

@@ -5,6 +5,7 @@ import static dev.pharos.discovery.health.probe.Health.FAILING;
 import static dev.pharos.discovery.health.probe.Health.PASSING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.discovery.health.HealthMonitor.FlapDamper;
 import dev.pharos.discovery.health.probe.Health;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

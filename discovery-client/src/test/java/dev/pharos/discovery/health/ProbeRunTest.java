@@ -2,6 +2,7 @@ package dev.pharos.discovery.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.discovery.health.HealthMonitor.ProbeRun;
 import dev.pharos.discovery.health.probe.Probe;
 import dev.pharos.discovery.health.probe.ProbeResult;
 import java.time.Duration;

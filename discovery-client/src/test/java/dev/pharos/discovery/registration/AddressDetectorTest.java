@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.registration.AddressDetector.DetectedAddress;
+import dev.pharos.discovery.registration.AddressDetector.ListeningSocket;
+import dev.pharos.discovery.registration.AddressDetector.ListeningSockets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

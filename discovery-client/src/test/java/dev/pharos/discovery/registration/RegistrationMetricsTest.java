@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.MetricRegistry;
 import dev.pharos.discovery.metrics.DiscoveryMeter;
 import dev.pharos.discovery.metrics.DropwizardDiscoveryMetrics;
+import dev.pharos.discovery.registration.Registration.RegistrationMetrics;
 import org.junit.jupiter.api.Test;
 
 final class RegistrationMetricsTest {

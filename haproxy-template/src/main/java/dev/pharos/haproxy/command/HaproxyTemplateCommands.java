@@ -1,14 +1,50 @@
 package dev.pharos.haproxy.command;
 
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
+import dev.pharos.formats.registry.ServiceSettings;
+import dev.pharos.haproxy.command.RenderPreview.Preview;
+import dev.pharos.haproxy.files.AtomicFileWriter;
+import dev.pharos.haproxy.files.GenerationStore;
+import dev.pharos.haproxy.files.GenerationStore.Generation;
+import dev.pharos.haproxy.files.LineDiff;
+import dev.pharos.haproxy.files.ShellCommand.CommandResult;
+import dev.pharos.haproxy.files.StateFolder;
+import dev.pharos.haproxy.files.TextFile;
+import dev.pharos.haproxy.registry.RegistrySnapshot;
+import dev.pharos.haproxy.registry.RegistrySource;
+import dev.pharos.haproxy.status.StatusReport;
+import dev.pharos.haproxy.sync.SyncStatus;
+import dev.pharos.haproxy.sync.SyncTarget;
+import dev.pharos.haproxy.sync.Synchronizer;
+import dev.pharos.haproxy.sync.Synchronizer.RoundResult;
 import dev.pharos.runtime.process.BuildInfo;
+import dev.pharos.runtime.text.TerminalText;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** The command line of {@code haproxy-template}. The default command is {@code run}. */
 public final class HaproxyTemplateCommands {
@@ -70,5 +106,236 @@ public final class HaproxyTemplateCommands {
         whole[0] = "run";
         System.arraycopy(arguments, 0, whole, 1, arguments.length);
         return whole;
+    }
+
+    @Command(
+            name = "check",
+            description = "Makes the files of what the registry says now, has them judged and throws them away.")
+    private static final class CheckCommand implements Callable<Integer> {
+        @Mixin
+        private CommonOptions options = new CommonOptions();
+
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Override
+        public Integer call() throws Exception {
+            PrintWriter out = spec.commandLine().getOut();
+            try (RenderPreview preview = RenderPreview.open(options)) {
+                CommandResult commandResult =
+                        preview.look(options.timeout).renderResult().judge(options.program.validator());
+                commandResult.words().lines().forEach(out::println);
+                out.println(commandResult.isAccepted() ? "accepted" : "refused");
+                return commandResult.isAccepted() ? 0 : 1;
+            }
+        }
+    }
+
+    /**
+     * Shows which lines of the files come from which keys of a service. This works with any template: it renders the files
+     * once without each key, and the lines that are missing then come from that key.
+     */
+    @Command(name = "explain", description = "Tells which keys of a service, of which revisions, made which lines.")
+    private static final class ExplainCommand implements Callable<Integer> {
+        @Mixin
+        private CommonOptions options = new CommonOptions();
+
+        @Parameters(paramLabel = "SERVICE")
+        private String service = "";
+
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Override
+        public Integer call() throws Exception {
+            PrintWriter out = spec.commandLine().getOut();
+            try (RenderPreview preview = RenderPreview.open(options)) {
+                Preview sight = preview.look(options.timeout);
+                RegistrySnapshot snapshot = sight.snapshot();
+                ServiceSnapshot serviceSnapshot = snapshot.members(service);
+                if (serviceSnapshot.isEmpty()) {
+                    out.println("the registry has no service " + service + "; 'pharos services list' shows all");
+                    return 1;
+                }
+                out.println(service + ": " + serviceSnapshot);
+                conflict(sight).ifPresent(reason -> out.println("conflict: " + reason));
+                DiscoveryKeys keys = new DiscoveryKeys(options.registry.folder);
+                for (KeyValue pair : preview.registry().catalog().rawSnapshot().withPrefix(keys.servicePrefix(service))) {
+                    out.println(TerminalText.line(pair.key().toUtf8() + " @" + pair.modRevision() + " "
+                            + pair.value().toUtf8()));
+                    ServiceSnapshot without = keys.parse(pair.key())
+                            .map(key -> key.keyType() == KeyType.SETTINGS
+                                    ? serviceSnapshot.with(ServiceSettings.EMPTY)
+                                    : serviceSnapshot.without(key.id()))
+                            .orElse(serviceSnapshot);
+                    missing(preview, sight, snapshot.with(service, without)).forEach(out::println);
+                }
+                out.println("without the service as a whole, these would not be there:");
+                missing(preview, sight, snapshot.without(service)).forEach(out::println);
+                return 0;
+            }
+        }
+
+        /**
+         * Returns the conflict of the service. Conflicts between services are found here. Only the program that runs
+         * HAProxy knows whether another program uses a port, so its report is read as well.
+         */
+        private Optional<String> conflict(Preview sight) throws IOException {
+            Optional<String> seen =
+                    Optional.ofNullable(sight.renderResult().refused().get(service));
+            return seen.isPresent()
+                    ? seen
+                    : StatusReport.conflict(
+                            AtomicFileWriter.read(options.files.state().status()), service);
+        }
+
+        private static List<String> missing(RenderPreview preview, Preview sight, RegistrySnapshot without) {
+            List<TextFile> whole = sight.renderResult().files();
+            List<TextFile> less = preview.renderer().render(without).files();
+            List<String> lines = new ArrayList<>();
+            for (int i = 0; i < whole.size(); i++) {
+                String file = String.valueOf(whole.get(i).path().getFileName());
+                LineDiff.added(less.get(i).text(), whole.get(i).text())
+                        .forEach(line -> lines.add("  " + file + ":" + line.number() + ": " + line.text()));
+            }
+            return lines;
+        }
+    }
+
+    @Command(name = "generations", description = "Lists what was in force, and what was refused, the newest first.")
+    private static final class GenerationsCommand implements Callable<Integer> {
+        @Mixin
+        private CommonOptions options = new CommonOptions();
+
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Override
+        public Integer call() throws Exception {
+            PrintWriter out = spec.commandLine().getOut();
+            StateFolder state = options.files.usedState();
+            state.generationStore().all().forEach(one -> out.println(line(one)));
+            if (!state.rejected().all().isEmpty()) {
+                out.println("refused:");
+                state.rejected().all().forEach(one -> out.println(line(one)));
+            }
+            return 0;
+        }
+
+        private static String line(Generation one) {
+            String beginning = one.story().lines().findFirst().orElse("");
+            return "%6d  %s  revision %d  %s".formatted(one.number(), one.at(), one.revision(), beginning);
+        }
+    }
+
+    @Command(
+            name = "rollback",
+            description = "Puts an earlier generation back in force. It stays, whatever the registry says, until 'resume'.")
+    private static final class RollbackCommand implements Callable<Integer> {
+        @Mixin
+        private CommonOptions options = new CommonOptions();
+
+        @Parameters(paramLabel = "GENERATION", arity = "0..1", description = "the one before the newest, if not given")
+        private @Nullable Long number;
+
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Override
+        public Integer call() throws Exception {
+            PrintWriter out = spec.commandLine().getOut();
+            StateFolder state = options.files.state();
+            Optional<Generation> wanted = find(state.generationStore());
+            if (wanted.isEmpty()) {
+                out.println("there is no such generation; 'generations' lists them");
+                return 1;
+            }
+            long generation = wanted.get().number();
+            state.pin(generation);
+            SyncStatus status = new SyncStatus();
+            try (SyncTarget target = options.target()) {
+                RoundResult result =
+                        new Synchronizer(RegistrySource.none(), options.delivery(target), state, status).round();
+                status.state().trouble().ifPresent(problem -> out.println(problem.text()));
+                out.println("generation " + generation + (result == RoundResult.WELL ? " is in force" : " is wanted")
+                        + ", whatever the registry says, until 'resume'");
+                return result == RoundResult.WELL ? 0 : 1;
+            }
+        }
+
+        private Optional<Generation> find(GenerationStore generationStore) {
+            return number != null
+                    ? generationStore.find(number)
+                    : generationStore.all().stream().skip(1).findFirst();
+        }
+    }
+
+    @Command(name = "resume", description = "Ends a rollback: the registry counts again.")
+    private static final class ResumeCommand implements Callable<Integer> {
+        @Mixin
+        private CommonOptions options = new CommonOptions();
+
+        @Override
+        public Integer call() throws Exception {
+            options.files.usedState().unpin();
+            return 0;
+        }
+    }
+
+    @Command(name = "status", description = "Tells how it goes; ends with 1 if something is wrong.")
+    private static final class StatusCommand implements Callable<Integer> {
+        /** An older report means that the program isn't running: it writes one at least every 30 seconds. */
+        private static final Duration FRESH = Duration.ofMinutes(2);
+
+        @Mixin
+        private CommonOptions options = new CommonOptions();
+
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Override
+        public Integer call() throws Exception {
+            PrintWriter out = spec.commandLine().getOut();
+            StateFolder state = options.files.state();
+            Optional<String> report = AtomicFileWriter.read(state.status());
+            if (report.isEmpty()) {
+                out.println("nothing has run with the state in " + state
+                        + " yet; --home or --state say where that of your haproxy-template is");
+                return 1;
+            }
+            out.println(report.get());
+            Duration age =
+                    Duration.between(Files.getLastModifiedTime(state.status()).toInstant(), Instant.now());
+            if (age.compareTo(FRESH) > 0) {
+                spec.commandLine()
+                        .getErr()
+                        .println("this was written " + age.toSeconds()
+                                + " seconds ago; haproxy-template does not run any more");
+                return 1;
+            }
+            return report.get().contains("\"well\": true") ? 0 : 1;
+        }
+    }
+
+    /** Parses durations such as {@code 50ms}, {@code 2s}, {@code 10m} and {@code 1d}. */
+    private static final class DurationConverter implements ITypeConverter<Duration> {
+        private static final Pattern FORM = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
+
+        @Override
+        public Duration convert(String text) {
+            Matcher found = FORM.matcher(text);
+            if (!found.matches()) {
+                throw new TypeConversionException(
+                        "'" + text + "' is not a duration; write it like 50ms, 2s, 10m, 4h or 1d");
+            }
+            long number = Long.parseLong(found.group(1));
+            return switch (found.group(2)) {
+                case "ms" -> Duration.ofMillis(number);
+                case "s" -> Duration.ofSeconds(number);
+                case "m" -> Duration.ofMinutes(number);
+                case "h" -> Duration.ofHours(number);
+                default -> Duration.ofDays(number);
+            };
+        }
     }
 }

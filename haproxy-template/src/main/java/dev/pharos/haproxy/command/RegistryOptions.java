@@ -2,9 +2,9 @@ package dev.pharos.haproxy.command;
 
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.haproxy.registry.LiveRegistrySource.RegistrySourceOptions;
 import dev.pharos.haproxy.registry.RegistryCacheFiles;
 import dev.pharos.haproxy.registry.RegistryClusterService;
-import dev.pharos.haproxy.registry.RegistrySourceOptions;
 import dev.pharos.haproxy.registry.RetentionOptions;
 import dev.pharos.haproxy.registry.RetentionOptions.BelowMinimum;
 import java.util.Optional;

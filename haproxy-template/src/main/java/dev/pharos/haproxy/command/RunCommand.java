@@ -5,8 +5,10 @@ import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.haproxy.command.RenderPreview.Preview;
 import dev.pharos.haproxy.files.AtomicFileWriter;
 import dev.pharos.haproxy.files.LineDiff;
-import dev.pharos.haproxy.files.ProcessLock;
+import dev.pharos.haproxy.files.ShellCommand;
+import dev.pharos.haproxy.files.ShellCommand.CommandResult;
 import dev.pharos.haproxy.files.StateFolder;
+import dev.pharos.haproxy.files.StateFolder.ProcessLock;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.LiveRegistrySource;
 import dev.pharos.haproxy.status.GenerationPublisher;
@@ -14,21 +16,27 @@ import dev.pharos.haproxy.status.StatusPages;
 import dev.pharos.haproxy.status.StatusReport;
 import dev.pharos.haproxy.sync.Debouncer;
 import dev.pharos.haproxy.sync.SyncLoop;
-import dev.pharos.haproxy.sync.SyncPipeline;
 import dev.pharos.haproxy.sync.SyncStatus;
+import dev.pharos.haproxy.sync.SyncStatus.LastChange;
 import dev.pharos.haproxy.sync.SyncStatus.Problem;
 import dev.pharos.haproxy.sync.SyncTarget;
 import dev.pharos.haproxy.sync.Synchronizer;
 import dev.pharos.haproxy.sync.Synchronizer.RoundResult;
+import dev.pharos.haproxy.sync.Synchronizer.SyncPipeline;
 import dev.pharos.runtime.http.HttpService;
+import dev.pharos.runtime.process.Systemd;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -247,5 +255,103 @@ final class RunCommand implements Callable<Integer> {
                 .or(() -> publisher
                         .flatMap(GenerationPublisher::refusal)
                         .map(reason -> "the registry refuses --publish: " + reason));
+    }
+
+    /**
+     * The actions after a round: it writes the status file, starts the hook and notifies systemd. Errors here have no
+     * effect on the synchronization.
+     */
+    private static final class PostSyncActions {
+        private static final System.Logger LOG = System.getLogger(PostSyncActions.class.getName());
+
+        private final Path file;
+        private final Supplier<StatusReport> reports;
+        private final Optional<HookRunner> hook;
+        private boolean isReady;
+        private long known;
+        private boolean isSilent;
+
+        PostSyncActions(StateFolder state, Supplier<StatusReport> reports, Optional<HookRunner> hook) {
+            this.file = state.status();
+            this.reports = reports;
+            this.hook = hook;
+        }
+
+        void take(RoundResult result) {
+            StatusReport report = reports.get();
+            write(report);
+            logRegistryState(report.silence());
+            long newest = report.state().last().map(LastChange::generation).orElse(0L);
+            if (newest != known) {
+                hook.ifPresent(HookRunner::signal);
+                known = newest;
+            }
+            if (result == RoundResult.WELL && !isReady) {
+                isReady = true;
+                Systemd.notifyReady();
+            }
+        }
+
+        private void logRegistryState(Optional<Problem> silence) {
+            if (silence.isPresent() && !isSilent) {
+                LOG.log(System.Logger.Level.WARNING, silence.get().text());
+            } else if (silence.isEmpty() && isSilent) {
+                LOG.log(System.Logger.Level.INFO, "the registry answers again");
+            }
+            isSilent = silence.isPresent();
+        }
+
+        private void write(StatusReport report) {
+            Path aside = file.resolveSibling(file.getFileName() + ".new");
+            try {
+                Files.writeString(aside, report.json());
+                Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            } catch (IOException failure) {
+                LOG.log(System.Logger.Level.DEBUG, "no report on disk: {0}", failure.toString());
+            }
+        }
+    }
+
+    /**
+     * Runs the user's hook command on a background thread, one run at a time. Several changes during a run cause only one
+     * more run.
+     */
+    private static final class HookRunner {
+        private static final System.Logger LOG = System.getLogger(HookRunner.class.getName());
+
+        private final ShellCommand command;
+        private final Semaphore news = new Semaphore(0);
+
+        private HookRunner(ShellCommand command) {
+            this.command = command;
+        }
+
+        static HookRunner of(String line) {
+            HookRunner hook = new HookRunner(ShellCommand.of(line));
+            Thread thread = new Thread(hook::work, "hook");
+            thread.setDaemon(true);
+            thread.start();
+            return hook;
+        }
+
+        /** Requests a run; returns at once. */
+        void signal() {
+            news.release();
+        }
+
+        private void work() {
+            try {
+                while (true) {
+                    news.acquire();
+                    news.drainPermits();
+                    CommandResult commandResult = command.run();
+                    if (!commandResult.isAccepted()) {
+                        LOG.log(System.Logger.Level.WARNING, "the hook failed: {0}", commandResult.words());
+                    }
+                }
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 }

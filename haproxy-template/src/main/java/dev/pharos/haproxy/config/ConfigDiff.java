@@ -1,7 +1,12 @@
 package dev.pharos.haproxy.config;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * The difference between two configurations.
@@ -58,5 +63,89 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
 
     public boolean isNone() {
         return elsewhere.isEmpty() && servers.isEmpty();
+    }
+
+    /** Compares the lists of sections of two configurations. */
+    private static final class SectionListDiff {
+        private SectionListDiff() {}
+
+        static List<String> difference(List<ConfigSection> before, List<ConfigSection> after) {
+            List<String> differences = new ArrayList<>();
+            if (headers(before).equals(headers(after))) {
+                return differences;
+            }
+            Set<String> old = labels(before);
+            Set<String> now = labels(after);
+            now.stream().filter(label -> !old.contains(label)).forEach(label -> differences.add(label + " is new"));
+            old.stream().filter(label -> !now.contains(label)).forEach(label -> differences.add(label + " is gone"));
+            if (differences.isEmpty()) {
+                differences.add("the sections stand in another order, or one names other defaults");
+            }
+            return differences;
+        }
+
+        private static List<List<String>> headers(List<ConfigSection> sections) {
+            return sections.stream().map(ConfigSection::header).toList();
+        }
+
+        private static Set<String> labels(List<ConfigSection> sections) {
+            Set<String> labels = new LinkedHashSet<>();
+            sections.forEach(section -> labels.add(section.label()));
+            return labels;
+        }
+    }
+
+    /** Compares lists of lines whose order matters. */
+    private static final class OrderedLinesDiff {
+        private OrderedLinesDiff() {}
+
+        /** Describes the first difference; empty if there is none. */
+        static Optional<String> difference(List<String> before, List<String> after) {
+            int common = Math.min(before.size(), after.size());
+            int place = 0;
+            while (place < common && haveSameTokens(before.get(place), after.get(place))) {
+                place++;
+            }
+            if (place == before.size() && place == after.size()) {
+                return Optional.empty();
+            }
+            if (after.size() > before.size()) {
+                return Optional.of("`" + after.get(place) + "` is new");
+            }
+            if (after.size() < before.size()) {
+                return Optional.of("`" + before.get(place) + "` is gone");
+            }
+            return Optional.of("`" + after.get(place) + "` was `" + before.get(place) + "`");
+        }
+
+        private static boolean haveSameTokens(String before, String after) {
+            return before.equals(after) || LineTokenizer.of(before).equals(LineTokenizer.of(after));
+        }
+    }
+
+    /** Compares the servers of a backend. Their order doesn't matter, and unchanged lines aren't parsed. */
+    private static final class ServerListDiff {
+        private ServerListDiff() {}
+
+        static List<ServerChange> changes(BackendSection before, BackendSection after) {
+            Set<String> gone = new LinkedHashSet<>(before.serverLines());
+            List<String> come = new ArrayList<>();
+            for (String line : after.serverLines()) {
+                if (!gone.remove(line)) {
+                    come.add(line);
+                }
+            }
+            Map<String, ServerLine> old = new LinkedHashMap<>();
+            before.read(List.copyOf(gone)).forEach(server -> old.put(server.name(), server));
+            List<ServerChange> changes = new ArrayList<>();
+            for (ServerLine server : after.read(come)) {
+                Optional<ServerLine> same = Optional.ofNullable(old.remove(server.name()));
+                if (!same.equals(Optional.of(server))) {
+                    changes.add(new ServerChange(after, same, Optional.of(server)));
+                }
+            }
+            old.values().forEach(server -> changes.add(new ServerChange(after, Optional.of(server), Optional.empty())));
+            return changes;
+        }
     }
 }

@@ -31,4 +31,43 @@ public record ServerLine(String name, ServerAddress address, ServerLineOptions o
     public String weight() {
         return options.value("weight").orElse("1");
     }
+
+    /**
+     * The address of a server, as it is written.
+     *
+     * @param host a name or an IP address, without brackets
+     * @param port empty if HAProxy uses the port that the client connected to
+     */
+    public record ServerAddress(String host, String port) {
+        private static final String IP4 = "[0-9]{1,3}(\\.[0-9]{1,3}){3}";
+        private static final String IP6 = "[0-9a-fA-F:.]*:[0-9a-fA-F:.]*";
+
+        static ServerAddress of(String word) {
+            String plain = word.startsWith("ipv4@") || word.startsWith("ipv6@") ? word.substring("ipv4@".length()) : word;
+            int colon = plain.lastIndexOf(':');
+            if (colon < 0 || plain.endsWith("]")) {
+                return new ServerAddress(withoutBrackets(plain), "");
+            }
+            return new ServerAddress(withoutBrackets(plain.substring(0, colon)), plain.substring(colon + 1));
+        }
+
+        private static String withoutBrackets(String host) {
+            return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
+        }
+
+        /** Returns whether it is an IP address with a port, so that no name has to be resolved. */
+        public boolean isLiteral() {
+            return isNumeric() && !port.isEmpty() && port.chars().allMatch(letter -> letter >= '0' && letter <= '9');
+        }
+
+        private boolean isNumeric() {
+            return host.matches(IP4) || host.matches(IP6);
+        }
+
+        @Override
+        public String toString() {
+            String shown = host.contains(":") ? "[" + host + "]" : host;
+            return port.isEmpty() ? shown : shown + ":" + port;
+        }
+    }
 }

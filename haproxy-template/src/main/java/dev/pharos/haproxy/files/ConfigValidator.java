@@ -1,5 +1,6 @@
 package dev.pharos.haproxy.files;
 
+import dev.pharos.haproxy.files.ShellCommand.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

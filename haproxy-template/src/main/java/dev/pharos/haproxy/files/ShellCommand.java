@@ -61,4 +61,11 @@ public record ShellCommand(String line, Duration timeout) {
             return "";
         }
     }
+
+    /**
+     * The result of a shell command.
+     *
+     * @param words the output, including warnings
+     */
+    public record CommandResult(boolean isAccepted, String words) {}
 }

@@ -2,10 +2,18 @@ package dev.pharos.haproxy.registry;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.catalog.ServiceCatalog;
+import dev.pharos.discovery.internal.ConsumerAckReporter;
+import dev.pharos.discovery.internal.SharedSessions;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.haproxy.registry.RegistrySnapshot.PlainKey;
 import dev.pharos.haproxy.registry.RetainedInstancesFile.RetainedInstances;
+import dev.pharos.recipes.cache.PrefixCache;
+import dev.pharos.recipes.cache.PrefixSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,6 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the registry, and protects services against the loss of their instances.
@@ -217,5 +226,91 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         claims.close();
         catalog.close();
         folders.values().forEach(PlainKeyCache::close);
+    }
+
+    /**
+     * Options for {@link LiveRegistrySource}: what it reads, and how it protects services against losses.
+     *
+     * @param guard the self-preservation of the catalog
+     * @param cluster how to offer the members of the registry's own cluster as a service; empty if they aren't one
+     */
+    public record RegistrySourceOptions(
+            DiscoveryKeys keys,
+            SelfPreservationOptions guard,
+            RetentionOptions retentionOptions,
+            RegistryCacheFiles cacheFiles,
+            Optional<RegistryClusterService> cluster) {}
+
+    /** A local cache of the plain keys with one prefix. Not thread-safe. */
+    private static final class PlainKeyCache implements AutoCloseable {
+        private final PrefixCache cache;
+        private @Nullable PrefixSnapshot read;
+        private List<PlainKey> keys = List.of();
+
+        PlainKeyCache(Client client, String prefix, RegistryCacheFiles cacheFiles, Runnable whenChanged) {
+            this.cache = PrefixCache.open(client, prefix, cacheFiles.keys(prefix));
+            cache.addListener(update -> whenChanged.run());
+        }
+
+        /** Returns whether the keys were loaded, from the registry or from the file of an earlier run. */
+        boolean isKnown() {
+            return cache.snapshot().revision() > 0;
+        }
+
+        List<PlainKey> keys() {
+            PrefixSnapshot now = cache.snapshot();
+            if (now != read) {
+                keys = now.keyValues().stream().map(PlainKeyCache::plain).toList();
+                read = now;
+            }
+            return keys;
+        }
+
+        private static PlainKey plain(KeyValue pair) {
+            return new PlainKey(pair.key().toUtf8(), pair.value().toUtf8(), pair.modRevision());
+        }
+
+        @Override
+        public void close() {
+            cache.close();
+        }
+    }
+
+    /**
+     * Tells draining instances when this program sends them no new requests, so that they don't have to guess how long to
+     * wait. Not thread-safe.
+     */
+    private static final class ConsumerAckPublisher implements AutoCloseable {
+        private final ConsumerAckReporter acks;
+
+        private final DiscoveryKeys keys;
+
+        private Map<String, ServiceSnapshot> told = Map.of();
+
+        ConsumerAckPublisher(Client client, DiscoveryKeys keys) {
+            this.acks = new ConsumerAckReporter(client, new SharedSessions(client));
+            this.keys = keys;
+        }
+
+        /** Publishes that these are the services as HAProxy uses them now. */
+        void tell(Map<String, ServiceSnapshot> services) {
+            services.forEach((service, snapshot) -> {
+                ServiceSnapshot before = told.get(service);
+                if (before == null) {
+                    acks.add(keys.consumerAckPrefix(service), snapshot);
+                } else {
+                    acks.onChange(keys.consumerAckPrefix(service), before, snapshot);
+                }
+            });
+            told.keySet().stream()
+                    .filter(service -> !services.containsKey(service))
+                    .forEach(service -> acks.remove(keys.consumerAckPrefix(service)));
+            told = Map.copyOf(services);
+        }
+
+        @Override
+        public void close() {
+            acks.close();
+        }
     }
 }

@@ -93,4 +93,7 @@ public record RegistrySnapshot(
                 .map(Map.Entry::getValue)
                 .map(keys -> keys.subMap(prefix, true, prefix + Character.MAX_VALUE, false));
     }
+
+    /** A key-value pair of the store that doesn't belong to the services. */
+    public record PlainKey(String key, String value, long revision) {}
 }

@@ -1,7 +1,7 @@
 package dev.pharos.haproxy.render;
 
-import dev.pharos.haproxy.files.CommandResult;
 import dev.pharos.haproxy.files.ConfigValidator;
+import dev.pharos.haproxy.files.ShellCommand.CommandResult;
 import dev.pharos.haproxy.files.TextFile;
 import java.io.IOException;
 import java.util.Collections;

@@ -2,6 +2,7 @@ package dev.pharos.haproxy.runtime;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
@@ -163,5 +164,25 @@ public final class ControlSocket {
     @Override
     public String toString() {
         return name;
+    }
+
+    /** Parses the address of a socket in HAProxy's notation: {@code /run/haproxy.sock} or {@code 127.0.0.1:9999}. */
+    private static final class SocketAddressParser {
+        private static final Pattern FAMILY = Pattern.compile("^(unix|ipv4|ipv6)@");
+
+        private SocketAddressParser() {}
+
+        static SocketAddress of(String text) {
+            String plain = FAMILY.matcher(text).replaceFirst("");
+            if (plain.startsWith("/")) {
+                return UnixDomainSocketAddress.of(plain);
+            }
+            int colon = plain.lastIndexOf(':');
+            if (colon <= 0 || !plain.substring(colon + 1).matches("[0-9]{1,5}")) {
+                throw new IllegalArgumentException(
+                        "'" + text + "' is neither the absolute path of a socket nor an address with a port");
+            }
+            return new InetSocketAddress(plain.substring(0, colon), Integer.parseInt(plain.substring(colon + 1)));
+        }
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The version of a running HAProxy, and its support for dynamic servers.
@@ -48,5 +49,38 @@ public record HaproxyVersion(String version, Set<String> serverWords) {
                     "HAProxy answered '" + info.lines().findFirst().orElse("") + "' to `show info`");
         }
         return matcher.group(1);
+    }
+
+    /**
+     * The options that HAProxy accepts for dynamic servers. Newer versions list them; for 2.6 they are copied from its
+     * manual.
+     */
+    private static final class DynamicServerKeywords {
+        private static final String HEADLINE = "List of keywords supported for dynamic server";
+
+        /** HAProxy 2.6 management guide, 9.3, {@code add server}. */
+        private static final Set<String> OF_2_6 = Set.of("""
+                agent-addr agent-check agent-inter agent-port agent-send allow-0rtt alpn addr backup
+                ca-file check check-alpn check-proto check-send-proxy check-sni check-ssl check-via-socks4
+                ciphers ciphersuites crl-file crt disabled downinter enabled error-limit fall fastinter
+                force-sslv3 force-tlsv10 force-tlsv11 force-tlsv12 force-tlsv13 id inter maxconn maxqueue
+                minconn no-ssl-reuse no-sslv3 no-tlsv10 no-tlsv11 no-tlsv12 no-tlsv13 no-tls-tickets npn
+                observe on-error on-marked-down on-marked-up pool-low-conn pool-max-conn pool-purge-delay
+                port proto proxy-v2-options rise send-proxy send-proxy-v2 send-proxy-v2-ssl
+                send-proxy-v2-ssl-cn slowstart sni source ssl ssl-max-ver ssl-min-ver tfo tls-tickets
+                track usesrc verify verifyhost weight ws""".split("\\s"));
+
+        private DynamicServerKeywords() {}
+
+        /**
+         * Returns the supported options.
+         *
+         * @param help the answer to {@code add server help}, which 2.6 rejects as an error
+         */
+        static Set<String> of(String help) {
+            return help.startsWith(HEADLINE)
+                    ? help.lines().skip(1).map(String::strip).collect(Collectors.toUnmodifiableSet())
+                    : OF_2_6;
+        }
     }
 }

@@ -1,9 +1,13 @@
 package dev.pharos.haproxy.runtime;
 
 import java.io.IOException;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A way to make HAProxy reload its configuration file. Listening sockets stay open: the old process hands them over and
@@ -35,5 +39,154 @@ public interface Reloader {
     static Reloader withCommand(List<String> command) {
         List<String> words = List.copyOf(command);
         return new CommandReloader(() -> words);
+    }
+
+    /**
+     * Reloads HAProxy through the master's socket. Up to 2.6 the master doesn't answer but restarts itself; newer versions
+     * answer when the reload has finished. Both count their reloads and failures, which shows when it has finished and
+     * whether it succeeded.
+     */
+    final class MasterReloader implements Reloader {
+        private static final String FAILED = "Success=0";
+        private static final Duration ANSWER = Duration.ofSeconds(5);
+
+        private final ControlSocket master;
+
+        MasterReloader(ControlSocket master) {
+            this.master = master;
+        }
+
+        @Override
+        public long reload(HaproxyWorker worker, Duration timeout) throws IOException, InterruptedException {
+            PollTimer timer = new PollTimer(timeout);
+            ProcessList before = listWhenUp(timer);
+            String answer = askForReload(timeout);
+            if (answer.contains(FAILED)) {
+                throw new IOException("HAProxy refused the configuration: " + alerts(answer));
+            }
+            ProcessList now = before;
+            while (now.reloads() == before.reloads() || !isSettled(before, now)) {
+                timer.pause("the master of HAProxy did not reload within " + timeout);
+                now = pollProcesses(now, timer);
+            }
+            return now.workers().get(0);
+        }
+
+        /**
+         * A master that restarts itself may close the connection. That means that a reload is in progress, even if another
+         * request has caused it.
+         */
+        private String askForReload(Duration timeout) throws IOException {
+            try {
+                return master.ask("reload", timeout);
+            } catch (SocketException failure) {
+                return "";
+            }
+        }
+
+        /** A reload that somebody else has requested resets the connections of the master. */
+        private ProcessList listWhenUp(PollTimer timer) throws IOException, InterruptedException {
+            while (true) {
+                try {
+                    return list();
+                } catch (SocketException reset) {
+                    timer.pause("the master of HAProxy keeps closing the connection: " + reset.getMessage());
+                }
+            }
+        }
+
+        private ProcessList pollProcesses(ProcessList last, PollTimer timer) throws IOException {
+            try {
+                return list();
+            } catch (IOException failure) {
+                timer.orThrow(failure);
+                return last;
+            }
+        }
+
+        private static boolean isSettled(ProcessList before, ProcessList now) throws IOException {
+            if (now.failed() > 0) {
+                throw new IOException("HAProxy refused the configuration and goes on with the old one; its log says why");
+            }
+            // After a failed reload, newer versions list the active process among the old workers.
+            return !now.workers().isEmpty()
+                    && !before.workers().contains(now.workers().get(0))
+                    && !before.leaving().contains(now.workers().get(0));
+        }
+
+        private ProcessList list() throws IOException {
+            return ProcessList.parse(master.ask("show proc", ANSWER));
+        }
+
+        private static String alerts(String answer) {
+            return answer.lines()
+                    .filter(line -> line.contains("[ALERT]"))
+                    .findFirst()
+                    .orElse("its log says why");
+        }
+    }
+
+    /**
+     * Reloads HAProxy with an external command. The command may return before the reload has finished. Success shows only
+     * in the process id, which changes; a failure shows only as a timeout.
+     */
+    final class CommandReloader implements Reloader {
+        private final CommandSupplier supplier;
+
+        /** Creates the command for each reload. */
+        interface CommandSupplier {
+            List<String> words() throws IOException;
+        }
+
+        CommandReloader(CommandSupplier supplier) {
+            this.supplier = supplier;
+        }
+
+        static String processIn(Path file) throws IOException {
+            return Files.readString(file).strip();
+        }
+
+        @Override
+        public long reload(HaproxyWorker worker, Duration timeout) throws IOException, InterruptedException {
+            long before = process(worker);
+            PollTimer timer = new PollTimer(timeout);
+            run(supplier.words(), timeout);
+            while (true) {
+                try {
+                    long now = process(worker);
+                    if (now != before) {
+                        return now;
+                    }
+                } catch (IOException failure) {
+                    timer.orThrow(failure);
+                }
+                timer.pause("no new process of HAProxy serves after " + timeout + "; its log says why");
+            }
+        }
+
+        private static long process(HaproxyWorker worker) throws IOException {
+            return HaproxyVersion.process(
+                    worker.ask(List.of(RuntimeCommand.ask("show info"))).get(0));
+        }
+
+        private static void run(List<String> command, Duration timeout) throws IOException, InterruptedException {
+            Path said = Files.createTempFile("reload", ".txt");
+            try {
+                Process process = new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(said.toFile())
+                        .start();
+                if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                    process.destroyForcibly();
+                    throw new IOException(command + " did not end within " + timeout);
+                }
+                if (process.exitValue() != 0) {
+                    String text = new String(Files.readAllBytes(said), StandardCharsets.UTF_8).strip();
+                    throw new IOException(command + " failed with " + process.exitValue() + ": " + text);
+                }
+            } finally {
+                Files.deleteIfExists(said);
+            }
+        }
     }
 }

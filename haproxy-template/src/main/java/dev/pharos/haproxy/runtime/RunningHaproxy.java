@@ -3,10 +3,15 @@ package dev.pharos.haproxy.runtime;
 import dev.pharos.haproxy.config.ConfigDiff;
 import dev.pharos.haproxy.config.HaproxyConfig;
 import dev.pharos.haproxy.config.ServerChange;
-import dev.pharos.haproxy.runtime.ApplyResult.Method;
+import dev.pharos.haproxy.runtime.DrainingServer.AfterDrain;
+import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult.Method;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions.ServerUpdates;
+import dev.pharos.haproxy.runtime.UpdatePlan.ServerUpdate;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -206,5 +212,189 @@ public final class RunningHaproxy implements AutoCloseable {
     @Override
     public void close() {
         looks.shutdownNow();
+    }
+
+    /**
+     * The result of applying an {@link UpdatePlan}.
+     *
+     * @param steps the number of servers that were changed by successful commands
+     * @param reasons why HAProxy reloaded or had to; empty if no reload was necessary
+     * @param troubles what differs from the wanted configuration afterwards; empty if nothing does
+     */
+    public record ApplyResult(Method method, int steps, List<String> reasons, List<String> troubles, Duration took) {
+        /** How HAProxy was updated. */
+        public enum Method {
+            NOTHING,
+            COMMANDS,
+            RELOADED,
+            /**
+             * HAProxy keeps its old configuration, with the changes of commands that had already succeeded; or it isn't
+             * running.
+             */
+            FAILED
+        }
+
+        public ApplyResult {
+            reasons = List.copyOf(reasons);
+            troubles = List.copyOf(troubles);
+        }
+
+        /** Returns whether the running HAProxy matches the configuration. */
+        public boolean isAsWanted() {
+            return troubles.isEmpty();
+        }
+    }
+
+    /** Changes servers of a running HAProxy with commands, and verifies the result. Guarded by its owner. */
+    private static final class PlanExecutor {
+        /** For more backends than this, one query for all servers is cheaper than one for each backend. */
+        private static final int MAX_BACKENDS = 20;
+
+        private final HaproxyWorker worker;
+        private final ServerDrainer drainer;
+
+        PlanExecutor(HaproxyWorker worker, ServerDrainer drainer) {
+            this.worker = worker;
+            this.drainer = drainer;
+        }
+
+        /**
+         * Executes the updates and verifies them. Returns why HAProxy has to reload instead; empty if everything succeeded.
+         *
+         * @throws IOException if HAProxy doesn't answer
+         */
+        Optional<String> carryOut(List<ServerUpdate> steps) throws IOException {
+            // Servers are added before others are removed, so that a backend is never empty.
+            List<RuntimeCommand> commands = Stream.concat(
+                            steps.stream().filter(update -> !stopsNewSessions(update)),
+                            steps.stream().filter(PlanExecutor::stopsNewSessions))
+                    .flatMap(update -> update.commands().stream())
+                    .toList();
+            Optional<String> fault = worker.tell(commands);
+            if (fault.isPresent()) {
+                return fault;
+            }
+            long now = System.nanoTime();
+            steps.forEach(update -> startDraining(update.change(), now));
+            return difference(steps);
+        }
+
+        /** Returns whether the server gets no new sessions after this update. */
+        private static boolean stopsNewSessions(ServerUpdate update) {
+            return update.change()
+                    .after()
+                    .filter(server -> !server.isDisabled() && !server.weight().equals("0"))
+                    .isEmpty();
+        }
+
+        private void startDraining(ServerChange change, long now) {
+            drainer.stop(change.server());
+            change.before().filter(server -> !server.isDisabled()).ifPresent(before -> {
+                if (change.after().isEmpty()) {
+                    drainer.begin(change.server(), before, AfterDrain.DELETED, now);
+                } else if (change.after().get().isDisabled()) {
+                    drainer.begin(change.server(), before, AfterDrain.KEPT, now);
+                }
+            });
+        }
+
+        private Optional<String> difference(List<ServerUpdate> steps) throws IOException {
+            DriftDetector detector = new DriftDetector(states(steps));
+            return steps.stream()
+                    .map(ServerUpdate::change)
+                    .flatMap(change -> change
+                            .after()
+                            .map(wanted -> detector.difference(change.server(), wanted))
+                            .orElseGet(() -> detector.surplus(change.server()))
+                            .stream())
+                    .findFirst();
+        }
+
+        private List<ServerState> states(List<ServerUpdate> steps) throws IOException {
+            List<RuntimeCommand> questions = steps.stream()
+                    .map(update -> update.change().backend().name())
+                    .distinct()
+                    .map(backend -> RuntimeCommand.ask("show servers state " + backend))
+                    .toList();
+            boolean isAll = questions.size() > MAX_BACKENDS;
+            List<ServerState> states = new ArrayList<>();
+            for (String answer : worker.ask(isAll ? List.of(RuntimeCommand.ask("show servers state")) : questions)) {
+                states.addAll(ServerStateParser.parse(answer));
+            }
+            return states;
+        }
+    }
+
+    /** One reload: it passes on which servers are down, reloads HAProxy, and reads the servers of the new process. */
+    private static final class Reload {
+        private static final Logger LOG = System.getLogger(Reload.class.getName());
+        private static final Duration HAND_OVER = Duration.ofSeconds(10);
+        private static final List<RuntimeCommand> STATUS_COMMANDS =
+                List.of(RuntimeCommand.ask("show info"), RuntimeCommand.ask("show servers state"));
+
+        private final HaproxyWorker worker;
+        private final Reloader reloader;
+        private final Duration timeout;
+
+        public Reload(HaproxyWorker worker, Reloader reloader, Duration timeout) {
+            this.worker = worker;
+            this.reloader = reloader;
+            this.timeout = timeout;
+        }
+
+        /**
+         * Reloads HAProxy, and returns the servers of the new process. Blocks until it answers.
+         *
+         * @param wanted the configuration that is on disk
+         * @throws IOException with the reason, if the old process continues or no process runs
+         */
+        public List<ServerState> run(HaproxyConfig wanted) throws IOException, InterruptedException {
+            Optional<ServerStateFile> stateFile = ServerStateFile.of(wanted);
+            stateFile.ifPresent(file -> saveServerState(file, wanted));
+            try {
+                return statesOf(reloader.reload(worker, timeout));
+            } finally {
+                stateFile.ifPresent(Reload::forget);
+            }
+        }
+
+        /** The old process may still answer for a moment. */
+        private List<ServerState> statesOf(long process) throws IOException, InterruptedException {
+            PollTimer timer = new PollTimer(HAND_OVER);
+            while (true) {
+                List<String> answers = worker.ask(STATUS_COMMANDS);
+                if (HaproxyVersion.process(answers.get(0)) == process) {
+                    return ServerStateParser.parse(answers.get(1));
+                }
+                timer.pause("the new process of HAProxy takes no commands");
+            }
+        }
+
+        /**
+         * A failure doesn't prevent the reload: without the file, dead servers only get requests until their first health
+         * check.
+         */
+        private void saveServerState(ServerStateFile file, HaproxyConfig wanted) {
+            try {
+                file.write(
+                        wanted, ServerStateParser.parse(worker.ask(STATUS_COMMANDS).get(1)));
+            } catch (IOException unwritten) {
+                LOG.log(
+                        Level.WARNING,
+                        "HAProxy reloads without knowing which servers are dead: {0}",
+                        unwritten.getMessage());
+            }
+        }
+
+        private static void forget(ServerStateFile file) {
+            try {
+                file.clear();
+            } catch (IOException unwritten) {
+                LOG.log(
+                        Level.WARNING,
+                        "the file of server states is out of date and stays so: {0}",
+                        unwritten.getMessage());
+            }
+        }
     }
 }

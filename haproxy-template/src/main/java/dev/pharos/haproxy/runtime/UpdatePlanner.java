@@ -2,6 +2,7 @@ package dev.pharos.haproxy.runtime;
 
 import dev.pharos.haproxy.config.ServerChange;
 import dev.pharos.haproxy.config.ServerLine;
+import dev.pharos.haproxy.runtime.UpdatePlan.ServerUpdate;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

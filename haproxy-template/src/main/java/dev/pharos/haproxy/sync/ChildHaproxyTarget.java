@@ -1,11 +1,11 @@
 package dev.pharos.haproxy.sync;
 
 import dev.pharos.haproxy.files.AtomicFileWriter;
-import dev.pharos.haproxy.runtime.ApplyResult;
-import dev.pharos.haproxy.runtime.ApplyResult.Method;
 import dev.pharos.haproxy.runtime.ControlSocket;
 import dev.pharos.haproxy.runtime.ProcessList;
 import dev.pharos.haproxy.runtime.RunningHaproxy;
+import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult;
+import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult.Method;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions;
 import dev.pharos.haproxy.runtime.UpdatePlan;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package dev.pharos.haproxy.sync;
 
-import dev.pharos.haproxy.files.CommandResult;
 import dev.pharos.haproxy.files.ShellCommand;
-import dev.pharos.haproxy.runtime.ApplyResult;
-import dev.pharos.haproxy.runtime.ApplyResult.Method;
+import dev.pharos.haproxy.files.ShellCommand.CommandResult;
+import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult;
+import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult.Method;
 import dev.pharos.haproxy.runtime.UpdatePlan;
 import java.time.Duration;
 import java.util.List;

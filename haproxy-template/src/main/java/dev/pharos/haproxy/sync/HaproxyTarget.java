@@ -1,7 +1,7 @@
 package dev.pharos.haproxy.sync;
 
-import dev.pharos.haproxy.runtime.ApplyResult;
 import dev.pharos.haproxy.runtime.RunningHaproxy;
+import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions;
 import dev.pharos.haproxy.runtime.RuntimeCommand;
 import dev.pharos.haproxy.runtime.UpdatePlan;

@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.sync;
 
-import dev.pharos.haproxy.runtime.ApplyResult;
+import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult;
 import dev.pharos.haproxy.runtime.UpdatePlan;
 import java.util.List;
 

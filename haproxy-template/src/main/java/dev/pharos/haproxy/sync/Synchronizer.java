@@ -3,18 +3,20 @@ package dev.pharos.haproxy.sync;
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.haproxy.config.Bind;
 import dev.pharos.haproxy.files.AtomicFileWriter;
-import dev.pharos.haproxy.files.Generation;
+import dev.pharos.haproxy.files.ConfigValidator;
 import dev.pharos.haproxy.files.GenerationStore;
-import dev.pharos.haproxy.files.ProcessLock;
+import dev.pharos.haproxy.files.GenerationStore.Generation;
 import dev.pharos.haproxy.files.StateFolder;
+import dev.pharos.haproxy.files.StateFolder.ProcessLock;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.registry.RegistrySource;
 import dev.pharos.haproxy.render.Refusals;
 import dev.pharos.haproxy.render.RenderResult;
 import dev.pharos.haproxy.render.TemplateException;
-import dev.pharos.haproxy.runtime.ApplyResult;
-import dev.pharos.haproxy.runtime.ApplyResult.Method;
+import dev.pharos.haproxy.render.TemplateRenderer;
+import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult;
+import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult.Method;
 import dev.pharos.haproxy.runtime.UpdatePlan;
 import dev.pharos.haproxy.sync.SyncStatus.Event;
 import dev.pharos.haproxy.sync.SyncStatus.LastChange;
@@ -360,5 +362,32 @@ public final class Synchronizer {
             running = List.of();
         }
         return !drift.isEmpty();
+    }
+
+    /** The parts of an update: rendering, validation, the program to update, and the limit for its reloads. */
+    public record SyncPipeline(
+            TemplateRenderer renderer, ConfigValidator validator, SyncTarget target, ReloadRateLimiter budget) {}
+
+    /** The check rejects every configuration that can be rendered from a snapshot. */
+    static final class ConfigRejectedException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final String words;
+        private final transient List<TextFile> files;
+
+        ConfigRejectedException(String words, List<TextFile> files) {
+            super(words);
+            this.words = words;
+            this.files = files;
+        }
+
+        /** Returns the output of the check. */
+        String words() {
+            return words;
+        }
+
+        List<TextFile> files() {
+            return files;
+        }
     }
 }

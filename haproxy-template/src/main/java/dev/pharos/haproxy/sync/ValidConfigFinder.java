@@ -1,14 +1,15 @@
 package dev.pharos.haproxy.sync;
 
-import dev.pharos.haproxy.files.CommandResult;
 import dev.pharos.haproxy.files.ConfigValidator;
 import dev.pharos.haproxy.files.GenerationStore;
+import dev.pharos.haproxy.files.ShellCommand.CommandResult;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.render.RenderResult;
 import dev.pharos.haproxy.render.TemplateException;
 import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.sync.ServiceQuarantine.Scope;
+import dev.pharos.haproxy.sync.Synchronizer.ConfigRejectedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

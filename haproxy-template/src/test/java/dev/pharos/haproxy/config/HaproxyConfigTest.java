@@ -2,6 +2,7 @@ package dev.pharos.haproxy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.haproxy.config.ServerLine.ServerAddress;
 import org.junit.jupiter.api.Test;
 
 final class HaproxyConfigTest {

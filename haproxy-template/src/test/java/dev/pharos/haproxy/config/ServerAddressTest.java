@@ -2,6 +2,7 @@ package dev.pharos.haproxy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.haproxy.config.ServerLine.ServerAddress;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;

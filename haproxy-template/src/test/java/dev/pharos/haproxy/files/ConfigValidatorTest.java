@@ -2,6 +2,7 @@ package dev.pharos.haproxy.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.haproxy.files.ShellCommand.CommandResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

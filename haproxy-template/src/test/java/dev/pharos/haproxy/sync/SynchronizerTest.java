@@ -15,6 +15,7 @@ import dev.pharos.haproxy.registry.RegistrySource;
 import dev.pharos.haproxy.render.Template;
 import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.sync.Synchronizer.RoundResult;
+import dev.pharos.haproxy.sync.Synchronizer.SyncPipeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

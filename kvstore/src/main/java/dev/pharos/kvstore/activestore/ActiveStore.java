@@ -1,23 +1,37 @@
 package dev.pharos.kvstore.activestore;
 
-import dev.pharos.kvstore.apply.LoadedState;
+import dev.pharos.kvstore.apply.AppliedStateReader.LoadedState;
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.apply.ResponseHeaderFactory;
 import dev.pharos.kvstore.apply.SnapshotInstaller;
 import dev.pharos.kvstore.backend.Backend;
-import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.Backend.BackendClosedException;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.datadir.ReceivedSnapshotFiles;
+import dev.pharos.kvstore.datadir.SnapshotImport;
+import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.lease.LeaseStore;
+import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.EventHistory;
 import dev.pharos.kvstore.mvcc.MvccStore;
-import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
+import dev.pharos.raft.check.Invariant;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.statemachine.StateMachine.AppliedState;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The store that is currently in use: log entries are applied to it and readers read from it. Installing a snapshot
@@ -151,5 +165,213 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
         } finally {
             last.backend().close();
         }
+    }
+
+    /** Follows the installation of a snapshot. Called on the apply thread, and on the starting thread before that. */
+    public interface SnapshotInstallListener {
+        SnapshotInstallListener NONE = new SnapshotInstallListener() {};
+
+        /**
+         * The installation has started.
+         *
+         * @param appliedIndex the applied index of the store that the snapshot replaces
+         */
+        default void started(Snapshot snapshot, long appliedIndex) {}
+
+        default void stepCompleted(SnapshotInstallStep step) {}
+
+        /** The installation is complete, and all readers see the new store. */
+        default void completed(Snapshot snapshot) {}
+    }
+
+    /**
+     * Opens a new store from a received snapshot. If the process ends before the store is in place, the next start repeats
+     * the installation; later, it uses the new store. Owned by the apply thread, and by the starting thread before that.
+     */
+    private static final class SnapshotInstallation {
+        private final StoreLocation location;
+        private final SnapshotInstallListener listener;
+        private final SnapshotImport snapshotImport;
+        private final ReceivedSnapshotFiles receivedFiles;
+
+        SnapshotInstallation(StoreLocation location, StoreCallbacks callbacks) {
+            this.location = location;
+            this.listener = callbacks.installListener();
+            this.snapshotImport = new SnapshotImport(location.dir(), location.backendOptions(), this::report);
+            this.receivedFiles = new ReceivedSnapshotFiles(location.dir());
+        }
+
+        private void report(SnapshotImport.Step step) {
+            listener.stepCompleted(
+                    switch (step) {
+                        case STORE_FILLED -> SnapshotInstallStep.FILLED;
+                        case STORE_IN_PLACE -> SnapshotInstallStep.IN_PLACE;
+                    });
+        }
+
+        /**
+         * Returns the new store, which isn't visible yet. It has its own lease store with the options of the previous one.
+         */
+        OpenStore installFrom(Snapshot snapshot, AppliedState present, OpenStore previous) {
+            listener.started(snapshot, present.applied().index());
+            Failpoint.APPLY_BEFORE_OPEN_SNAPSHOT.hit();
+            Path directory = snapshotImport.run(snapshot, OpenStore::check);
+            LeaseStore leases = previous.state().state().leases().newEmptyStore();
+            Backend backend = Backend.open(directory, location.backendOptions());
+            OpenStore installed = OpenStore.open(
+                    backend,
+                    location.storeOptions(),
+                    leases,
+                    previous.state().state().headerFactory());
+            Invariant.check(
+                    installed.state().applied().equals(new AppliedState(snapshot.at(), snapshot.membership())),
+                    "the new store must be at the snapshot's index and membership");
+            listener.stepCompleted(SnapshotInstallStep.OPENED);
+            Failpoint.APPLY_AFTER_OPEN_SNAPSHOT.hit();
+            return installed;
+        }
+
+        /** Call this when the new store is visible. */
+        void finish(Snapshot snapshot) {
+            receivedFiles.removeThrough(snapshot.at().index());
+            listener.stepCompleted(SnapshotInstallStep.CLEANED_UP);
+            listener.completed(snapshot);
+        }
+    }
+
+    /** The event history of the store that is currently active. Thread-safe. */
+    private record ActiveStoreHistory(Supplier<MvccStore> stores) implements EventHistory {
+        @Override
+        public long revision() {
+            return stores.get().revision();
+        }
+
+        @Override
+        public long compactRevision() {
+            return stores.get().compactRevision();
+        }
+
+        @Override
+        public Page read(long fromRevision, int maxEvents, long maxBytes) {
+            return query(store -> store.read(fromRevision, maxEvents, maxBytes));
+        }
+
+        @Override
+        public Optional<EncodedKeyValue> previous(Event event) {
+            return query(store -> store.previous(event));
+        }
+
+        /** If the store was closed while a reader was delayed, reads from the store that replaced it. */
+        private <T> T query(Function<MvccStore, T> question) {
+            MvccStore store = stores.get();
+            while (true) {
+                try {
+                    return question.apply(store);
+                } catch (BackendClosedException closed) {
+                    MvccStore newest = stores.get();
+                    if (newest == store) {
+                        throw closed;
+                    }
+                    store = newest;
+                }
+            }
+        }
+    }
+
+    /**
+     * A store that was replaced. It stays open for a while, because requests may still have a view of it, and then as long
+     * as it is being read, up to a limit. After that it is closed and deleted. If it can't be deleted, the next start does
+     * it. Uses its own thread; thread-safe.
+     */
+    private static final class RetiredStore implements AutoCloseable {
+        private static final System.Logger LOG = System.getLogger(RetiredStore.class.getName());
+        private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
+        private static final long POLL_INTERVAL_MILLIS = 100;
+
+        private final OpenStore store;
+        private final Duration timeout;
+        private final CountDownLatch closeNow = new CountDownLatch(1);
+        private final Thread thread = new Thread(this::end, "retired-store");
+
+        private RetiredStore(OpenStore store, Duration timeout) {
+            this.store = store;
+            this.timeout = timeout;
+        }
+
+        static RetiredStore start(OpenStore store, Duration timeout) {
+            RetiredStore retired = new RetiredStore(store, timeout);
+            retired.thread.setDaemon(true);
+            retired.thread.start();
+            return retired;
+        }
+
+        private void end() {
+            Backend backend = store.backend();
+            try {
+                store.store().close();
+                if (!closeNow.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                    awaitReaders(backend);
+                }
+                backend.close();
+                if (!backend.isInUse()) {
+                    DataDir.removeStore(backend.folder());
+                }
+            } catch (UncheckedIOException refused) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "deleting the replaced store in " + backend.folder() + " failed; the next start deletes it",
+                        refused);
+            } catch (InterruptedException interruption) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        private void awaitReaders(Backend backend) throws InterruptedException {
+            long deadline = System.nanoTime() + MAX_TIMEOUT.toNanos();
+            while (backend.isInUse() && System.nanoTime() - deadline < 0) {
+                if (closeNow.await(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
+                    return;
+                }
+            }
+        }
+
+        boolean isDeleted() {
+            return !thread.isAlive();
+        }
+
+        /** Stops waiting, except briefly for readers that are inside the backend. */
+        void closeSoon() {
+            closeNow.countDown();
+        }
+
+        @Override
+        public void close() {
+            closeSoon();
+            boolean interrupted = false;
+            while (thread.isAlive()) {
+                try {
+                    thread.join();
+                } catch (InterruptedException interruption) {
+                    interrupted = true;
+                }
+            }
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** The completed steps of a snapshot installation. */
+    enum SnapshotInstallStep {
+        /** The new store is complete, but still has a temporary name. */
+        FILLED,
+        /** The new store has its final name: every start uses it from now on. */
+        IN_PLACE,
+        /** The new store is open, but not visible yet. */
+        OPENED,
+        /** All readers see the new store. */
+        PUBLISHED,
+        /** The database file of the snapshot is deleted. */
+        CLEANED_UP
     }
 }

@@ -2,8 +2,8 @@ package dev.pharos.kvstore.activestore;
 
 import dev.pharos.kvstore.alarm.AlarmStore;
 import dev.pharos.kvstore.apply.AppliedStateReader;
+import dev.pharos.kvstore.apply.AppliedStateReader.LoadedState;
 import dev.pharos.kvstore.apply.AppliedStateWriter;
-import dev.pharos.kvstore.apply.LoadedState;
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.apply.ResponseHeaderFactory;
 import dev.pharos.kvstore.auth.AuthStore;
@@ -13,7 +13,7 @@ import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.ClusterStateStore;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.mvcc.MvccStore;
-import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.wire.value.Bytes;
 

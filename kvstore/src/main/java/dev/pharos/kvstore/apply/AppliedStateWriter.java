@@ -3,13 +3,14 @@ package dev.pharos.kvstore.apply;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.kvstore.alarm.Alarm;
-import dev.pharos.kvstore.alarm.AlarmPersistence;
+import dev.pharos.kvstore.alarm.AlarmStore.AlarmPersistence;
+import dev.pharos.kvstore.apply.ReplicatedState.LeasePersistence;
 import dev.pharos.kvstore.auth.AuthStore.AuthPersistence;
 import dev.pharos.kvstore.backend.Backend;
-import dev.pharos.kvstore.backend.BackendClosedException;
+import dev.pharos.kvstore.backend.Backend.BackendClosedException;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.cluster.ClusterMember;
-import dev.pharos.kvstore.cluster.ClusterPersistence;
+import dev.pharos.kvstore.cluster.ClusterStateStore.ClusterPersistence;
 import dev.pharos.kvstore.cluster.DowngradeTarget;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.lease.StoredLease;

@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.apply;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.apply.CommandExecutor.CommandContext;
 import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.kvstore.auth.AuthStore;
 import dev.pharos.kvstore.auth.Authorizer;

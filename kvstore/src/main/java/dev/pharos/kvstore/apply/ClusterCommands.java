@@ -3,6 +3,7 @@ package dev.pharos.kvstore.apply;
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.alarm.AlarmStore;
+import dev.pharos.kvstore.apply.CommandExecutor.CommandContext;
 import dev.pharos.kvstore.cluster.ClusterStateStore;
 import dev.pharos.kvstore.cluster.DowngradeTarget;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;

@@ -13,6 +13,7 @@ import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.CompactionResponse;
 import dev.pharos.wire.proto.etcdserverpb.EmptyResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import java.util.concurrent.CompletableFuture;
 
@@ -126,5 +127,17 @@ final class CommandExecutor {
         CompletableFuture<?> removed = store.compact(request.getRevision());
         return AppliedResult.of(
                 CompactionResponse.newBuilder().setHeader(command.header()).build(), removed);
+    }
+
+    /**
+     * The context in which a command is applied: the store transaction and the position of the entry.
+     *
+     * @param isAwaited whether a caller waits for the response; otherwise the response contains no key-value pairs
+     */
+    record CommandContext(WriteTxn txn, EntryId entry, ResponseHeaderFactory headerFactory, boolean isAwaited) {
+        /** Returns the header of the response, with the current revision. */
+        ResponseHeader header() {
+            return headerFactory.at(txn.revision(), entry.term());
+        }
     }
 }

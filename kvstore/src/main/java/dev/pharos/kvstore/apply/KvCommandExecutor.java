@@ -3,7 +3,7 @@ package dev.pharos.kvstore.apply;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.RangeQuery;
-import dev.pharos.kvstore.model.RangeResult;
+import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.WriteTxn;
 import dev.pharos.kvstore.validation.RangeQueryMapper;

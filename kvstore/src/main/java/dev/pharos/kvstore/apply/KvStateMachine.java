@@ -1,11 +1,12 @@
 package dev.pharos.kvstore.apply;
 
 import com.google.protobuf.CodedInputStream;
+import dev.pharos.kvstore.apply.AppliedStateReader.LoadedState;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.model.ChangeBatch;
-import dev.pharos.kvstore.model.ChangeBatchListener;
+import dev.pharos.kvstore.model.ChangeBatch.ChangeBatchListener;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.kvstore.v2store.V2Store;
@@ -271,5 +272,12 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
         listeners.changes().restored(installed.state().store().revision());
         listeners.cluster().clusterChanged(state.memberships().cluster());
         Failpoint.RAFT_AFTER_APPLY_SNAP.hit();
+    }
+
+    /**
+     * Receives the start of a term on this member: all entries of earlier terms are applied. Called on the apply thread.
+     */
+    public interface TermListener {
+        void termStarted(long term);
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.apply;
 
+import dev.pharos.kvstore.apply.CommandExecutor.CommandContext;
+import dev.pharos.kvstore.apply.ReplicatedState.LeasePersistence;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.lease.StoredLease;
 import dev.pharos.wire.internal.Tenant;

@@ -1,7 +1,7 @@
 package dev.pharos.kvstore.apply;
 
 import com.google.protobuf.CodedInputStream;
-import dev.pharos.kvstore.model.RangeResult;
+import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.mvccpb.KeyValue;

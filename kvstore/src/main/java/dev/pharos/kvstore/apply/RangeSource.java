@@ -1,7 +1,7 @@
 package dev.pharos.kvstore.apply;
 
 import dev.pharos.kvstore.model.RangeQuery;
-import dev.pharos.kvstore.model.RangeResult;
+import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 
 /** A state of the store that answers range queries: a published view, or an open transaction. */
 public interface RangeSource {

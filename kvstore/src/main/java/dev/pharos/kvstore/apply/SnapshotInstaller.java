@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.apply;
 
+import dev.pharos.kvstore.apply.AppliedStateReader.LoadedState;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.statemachine.StateMachine.AppliedState;
 

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.backend;
 
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.rocksdb.BlockBasedTableConfig;

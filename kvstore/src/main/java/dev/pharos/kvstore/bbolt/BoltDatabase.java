@@ -1,7 +1,11 @@
 package dev.pharos.kvstore.bbolt;
 
+import dev.pharos.kvstore.bbolt.Page.ElementKind;
+import dev.pharos.kvstore.bbolt.Page.PageFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -112,6 +116,95 @@ public final class BoltDatabase implements AutoCloseable {
             channel.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A database file is damaged or isn't a bbolt database. The message names the page. */
+    public static final class BoltDatabaseException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        BoltDatabaseException(String message) {
+            super(message);
+        }
+    }
+
+    /** Finds the current meta page: the one with a valid checksum and the higher transaction id. */
+    private static final class MetaPageReader {
+        private final BufferedFileReader file;
+        private final long size;
+
+        MetaPageReader(BufferedFileReader file, long size) {
+            this.file = file;
+            this.size = size;
+        }
+
+        MetaPage newest() {
+            Optional<MetaPage> first = at(0);
+            Optional<MetaPage> second = first.isPresent() ? second(first.get().pageSize()) : searchSecond();
+            MetaPage meta = first.flatMap(a -> second.map(b -> newer(a, b)))
+                    .or(() -> first)
+                    .or(() -> second)
+                    .orElseThrow(() -> new BoltDatabaseException("neither page 0 nor page 1 is a valid meta page"));
+            long pages = size / meta.pageSize();
+            if (meta.highWater() < PageFormat.FIRST_TREE_PAGE || meta.highWater() > pages) {
+                throw new BoltDatabaseException("page " + (meta.txid() & 1) + " counts "
+                        + Long.toUnsignedString(meta.highWater()) + " pages, the file has " + pages);
+            }
+            return meta;
+        }
+
+        private static MetaPage newer(MetaPage a, MetaPage b) {
+            return Long.compareUnsigned(a.txid(), b.txid()) > 0 ? a : b;
+        }
+
+        private Optional<MetaPage> second(int pageSize) {
+            return at(pageSize).filter(meta -> meta.pageSize() == pageSize);
+        }
+
+        /**
+         * If the first meta page is damaged, the page size is unknown, so all possible positions of the second one are
+         * tried.
+         */
+        private Optional<MetaPage> searchSecond() {
+            for (int pageSize = MetaPage.MIN_PAGE_SIZE; pageSize <= MetaPage.MAX_PAGE_SIZE; pageSize *= 2) {
+                Optional<MetaPage> found = second(pageSize);
+                if (found.isPresent()) {
+                    return found;
+                }
+            }
+            return Optional.empty();
+        }
+
+        private Optional<MetaPage> at(long position) {
+            return position + MetaPage.BYTES <= size
+                    ? MetaPage.decode(file.read(position, MetaPage.BYTES))
+                    : Optional.empty();
+        }
+    }
+
+    /**
+     * The location of a bucket's root page: a page number, or a position inside the root bucket if {@code rootPage} is 0.
+     */
+    record BucketLocation(long rootPage, long inlineStart, int inlineBytes) {
+        /** Reads the location from the current entry of a cursor over the root bucket. */
+        static BucketLocation of(TreeCursor entry, BufferedFileReader file, String name) {
+            int inlineBytes = entry.valueBytes() - PageFormat.BUCKET_BYTES;
+            if (inlineBytes < 0) {
+                throw new BoltDatabaseException(
+                        "the root bucket has only " + entry.valueBytes() + " bytes for the bucket " + name);
+            }
+            byte[] head = file.read(entry.valueStart(), PageFormat.BUCKET_BYTES);
+            long rootPage = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).getLong();
+            if (rootPage == 0 && inlineBytes < PageFormat.HEADER_BYTES) {
+                throw new BoltDatabaseException("the root bucket has no root page for the bucket " + name);
+            }
+            return new BucketLocation(rootPage, entry.valueStart() + PageFormat.BUCKET_BYTES, inlineBytes);
+        }
+
+        Page root(BufferedFileReader file, MetaPage meta, String name) {
+            return rootPage == 0
+                    ? Page.inline(file, "the page inside bucket " + name, inlineStart, inlineBytes)
+                    : Page.numbered(file, meta, rootPage);
         }
     }
 }

@@ -1,6 +1,11 @@
 package dev.pharos.kvstore.bbolt;
 
+import dev.pharos.kvstore.bbolt.Page.ElementKind;
+import dev.pharos.kvstore.bbolt.Page.PageFormat;
+import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -121,5 +126,345 @@ public final class BoltDatabaseWriter {
             throw new IllegalStateException("wrote " + writer.position() + " bytes instead of " + sizeBytes());
         }
         writer.flush();
+    }
+
+    /** A bucket's B+tree with assigned pages: they are consecutive from {@code firstPage} on, leaves first, root last. */
+    private record PlannedTree(BucketRows source, ElementKind kind, TreeLayout layout, long firstPage) {
+        long rootPage(int pageSize) {
+            TreeLevel top = layout.levels().get(layout.levels().size() - 1);
+            return firstPage + layout.pages(pageSize) - top.pages(pageSize);
+        }
+
+        /** Writes the tree; the second pass over the rows. */
+        void writeTo(PageWriter writer, int pageSize) {
+            writeLeaves(writer, pageSize);
+            long firstChildPage = firstPage;
+            for (int i = 1; i < layout.levels().size(); i++) {
+                TreeLevel children = layout.levels().get(i - 1);
+                new BranchWriter(writer, pageSize, children, firstChildPage)
+                        .write(layout.levels().get(i));
+                firstChildPage += children.pages(pageSize);
+            }
+        }
+
+        private void writeLeaves(PageWriter writer, int pageSize) {
+            long page = firstPage;
+            try (LeafRows rows = new LeafRows(source)) {
+                for (PlannedPage leaf : layout.leaves().shapes()) {
+                    List<Row> content = rows.next(leaf);
+                    new LeafPage(page, kind, content).writeTo(writer, leaf.pages(pageSize));
+                    writer.padPage(pageSize);
+                    page += leaf.pages(pageSize);
+                }
+                rows.expectEnd();
+            }
+        }
+    }
+
+    /** The levels of a B+tree before it is written, leaves first, root last. */
+    private record TreeLayout(List<TreeLevel> levels) {
+        /** Computes the layout; the first pass over the rows of a bucket. */
+        static TreeLayout of(BucketRows source, int pageSize) {
+            LeafLayout leaves = new LeafLayout(pageSize);
+            try (CheckedRows rows = new CheckedRows(source)) {
+                while (rows.next()) {
+                    leaves.add(rows.key(), rows.sizeInLeaf());
+                }
+            }
+            List<TreeLevel> levels = new ArrayList<>();
+            TreeLevel top = leaves.finish();
+            levels.add(top);
+            while (!top.isRoot()) {
+                top = BranchLayout.over(top, pageSize);
+                levels.add(top);
+            }
+            return new TreeLayout(levels);
+        }
+
+        TreeLevel leaves() {
+            return levels.get(0);
+        }
+
+        /**
+         * Returns whether the tree is a single leaf that is small enough to be stored inside the root bucket, as in etcd.
+         */
+        boolean fitsInline(int pageSize) {
+            return levels.size() == 1 && leaves().shapes().get(0).bytes() <= pageSize / 4;
+        }
+
+        long pages(int pageSize) {
+            long pages = 0;
+            for (TreeLevel level : levels) {
+                pages += level.pages(pageSize);
+            }
+            return pages;
+        }
+    }
+
+    /**
+     * Encodes the value of a bucket in the root bucket (bbolt: InBucket). The sequence is 0, because etcd doesn't use it.
+     */
+    private static final class BucketHeader {
+        private BucketHeader() {}
+
+        /** Returns the header of a bucket that has its own pages. */
+        static byte[] paged(long rootPage) {
+            return ByteBuffer.allocate(PageFormat.BUCKET_BYTES)
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .putLong(rootPage)
+                    .array();
+        }
+
+        /** Returns the header of a bucket that consists of a single leaf, followed by this leaf. Reads the rows. */
+        static byte[] inline(BucketRows source, PlannedPage leaf) {
+            ByteArrayOutputStream value = new ByteArrayOutputStream(PageFormat.BUCKET_BYTES + leaf.bytes());
+            PageWriter writer = new PageWriter(value);
+            writer.putBytes(paged(0));
+            try (LeafRows rows = new LeafRows(source)) {
+                List<Row> content = rows.next(leaf);
+                rows.expectEnd();
+                new LeafPage(0, ElementKind.ROW, content).writeTo(writer, 1);
+            }
+            writer.flush();
+            return value.toByteArray();
+        }
+    }
+
+    /** The rows of the root bucket: the name and the location of each bucket. */
+    record RootBucket(List<Row> entries) implements BucketRows {
+        @Override
+        public String name() {
+            return "(root bucket)";
+        }
+
+        @Override
+        public BucketCursor rows() {
+            return new Cursor();
+        }
+
+        private final class Cursor implements BucketCursor {
+            private int index = -1;
+
+            @Override
+            public boolean next() {
+                return ++index < entries.size();
+            }
+
+            @Override
+            public byte[] key() {
+                return entries.get(index).key();
+            }
+
+            @Override
+            public byte[] value() {
+                return entries.get(index).value();
+            }
+
+            @Override
+            public void close() {
+                index = entries.size();
+            }
+        }
+    }
+
+    /**
+     * Distributes the pages of a level to branch pages. A branch fills one page, or more if two keys need them: with a
+     * single child per branch, a tree with long keys would never reach a root.
+     */
+    private static final class BranchLayout {
+        private static final int MIN_CHILDREN = 2;
+
+        private final List<PlannedPage> children;
+        private final int pageSize;
+
+        private BranchLayout(TreeLevel below, int pageSize) {
+            this.children = below.shapes();
+            this.pageSize = pageSize;
+        }
+
+        /** Returns the branches above a level, which must have at least two pages. */
+        static TreeLevel over(TreeLevel below, int pageSize) {
+            return new BranchLayout(below, pageSize).level();
+        }
+
+        private TreeLevel level() {
+            List<Integer> starts = starts();
+            avoidSingleChild(starts);
+            List<PlannedPage> pages = new ArrayList<>(starts.size());
+            for (int i = 0; i < starts.size(); i++) {
+                int end = i + 1 < starts.size() ? starts.get(i + 1) : children.size();
+                pages.add(branch(starts.get(i), end));
+            }
+            return new TreeLevel(pages);
+        }
+
+        /** Returns the index of the first child of each branch. */
+        private List<Integer> starts() {
+            List<Integer> starts = new ArrayList<>();
+            starts.add(0);
+            int start = 0;
+            int bytes = PageFormat.HEADER_BYTES;
+            for (int i = 0; i < children.size(); i++) {
+                int child = elementBytes(children.get(i));
+                boolean isFull = bytes + child > pageSize || i - start == PageFormat.MAX_COUNT;
+                if (isFull && i - start >= MIN_CHILDREN) {
+                    start = i;
+                    starts.add(start);
+                    bytes = PageFormat.HEADER_BYTES;
+                }
+                bytes += child;
+            }
+            return starts;
+        }
+
+        private void avoidSingleChild(List<Integer> starts) {
+            int last = starts.size() - 1;
+            if (last == 0 || children.size() - starts.get(last) >= MIN_CHILDREN) {
+                return;
+            }
+            int before = starts.get(last) - starts.get(last - 1);
+            if (before > MIN_CHILDREN) {
+                starts.set(last, starts.get(last) - 1);
+            } else {
+                starts.remove(last);
+            }
+        }
+
+        private PlannedPage branch(int start, int end) {
+            int bytes = PageFormat.HEADER_BYTES;
+            for (PlannedPage child : children.subList(start, end)) {
+                bytes += elementBytes(child);
+            }
+            return new PlannedPage(children.get(start).firstKey(), end - start, bytes);
+        }
+
+        private static int elementBytes(PlannedPage child) {
+            return PageFormat.ELEMENT_BYTES + child.firstKey().length;
+        }
+    }
+
+    /** Writes a level of branch pages. In the file, it directly follows the level below it. */
+    private static final class BranchWriter {
+        private final PageWriter writer;
+        private final int pageSize;
+        private final List<PlannedPage> children;
+        private int nextChild;
+        private long nextChildPage;
+
+        BranchWriter(PageWriter writer, int pageSize, TreeLevel below, long firstChildPage) {
+            this.writer = writer;
+            this.pageSize = pageSize;
+            this.children = below.shapes();
+            this.nextChildPage = firstChildPage;
+        }
+
+        void write(TreeLevel level) {
+            for (PlannedPage branch : level.shapes()) {
+                write(branch);
+                writer.padPage(pageSize);
+            }
+        }
+
+        private void write(PlannedPage branch) {
+            writer.putHeader(writer.position() / pageSize, PageFormat.BRANCH, branch.count(), branch.pages(pageSize));
+            List<PlannedPage> own = children.subList(nextChild, nextChild + branch.count());
+            nextChild += branch.count();
+            int fromElement = branch.count() * PageFormat.ELEMENT_BYTES;
+            for (PlannedPage child : own) {
+                int keyBytes = child.firstKey().length;
+                writer.putBranchElement(fromElement, keyBytes, nextChildPage);
+                fromElement += keyBytes - PageFormat.ELEMENT_BYTES;
+                nextChildPage += child.pages(pageSize);
+            }
+            for (PlannedPage child : own) {
+                writer.putBytes(child.firstKey());
+            }
+        }
+    }
+
+    /**
+     * Distributes rows to leaf pages. Small rows fill single pages. Rows of about the size of a page would leave much of it
+     * empty, so a leaf that is less than seven eighths full is extended by further pages. Their number is limited, because
+     * a leaf with several rows is kept in memory while it is written.
+     */
+    private static final class LeafLayout {
+        static final int MAX_PAGES = 16;
+
+        private final int pageSize;
+        private final List<PlannedPage> pages = new ArrayList<>();
+        private byte[] firstKey = new byte[0];
+        private int count;
+        private int bytes = PageFormat.HEADER_BYTES;
+
+        LeafLayout(int pageSize) {
+            this.pageSize = pageSize;
+        }
+
+        /** Adds a row of {@code rowBytes}, including its element. */
+        void add(byte[] key, int rowBytes) {
+            if (count > 0 && !accepts(rowBytes)) {
+                closeLeaf();
+            }
+            if (count == 0) {
+                firstKey = key;
+            }
+            count++;
+            bytes += rowBytes;
+        }
+
+        private boolean accepts(int rowBytes) {
+            long grown = (long) bytes + rowBytes;
+            if (count == PageFormat.MAX_COUNT || grown > (long) MAX_PAGES * pageSize) {
+                return false;
+            }
+            long room = PageFormat.pagesFor(bytes, pageSize) * pageSize;
+            return grown <= room || bytes < room / 8 * 7;
+        }
+
+        private void closeLeaf() {
+            pages.add(new PlannedPage(firstKey, count, bytes));
+            count = 0;
+            bytes = PageFormat.HEADER_BYTES;
+        }
+
+        /** Returns the leaves; a single empty one if there are no rows. */
+        TreeLevel finish() {
+            if (count > 0 || pages.isEmpty()) {
+                closeLeaf();
+            }
+            return new TreeLevel(pages);
+        }
+    }
+
+    /** A complete leaf page: the header, an element for each row, then the rows. */
+    private record LeafPage(long id, ElementKind kind, List<Row> rows) {
+        void writeTo(PageWriter writer, long pages) {
+            writer.putHeader(id, PageFormat.LEAF, rows.size(), pages);
+            int fromElement = rows.size() * PageFormat.ELEMENT_BYTES;
+            for (Row row : rows) {
+                writer.putLeafElement(kind, fromElement, row);
+                fromElement += row.key().length + row.value().length - PageFormat.ELEMENT_BYTES;
+            }
+            for (Row row : rows) {
+                writer.putBytes(row.key());
+                writer.putBytes(row.value());
+            }
+        }
+    }
+
+    /** The pages of a tree at the same depth, in key order. There is at least one. */
+    private record TreeLevel(List<PlannedPage> shapes) {
+        boolean isRoot() {
+            return shapes.size() == 1;
+        }
+
+        /** Returns the number of file pages of the level. */
+        long pages(int pageSize) {
+            long pages = 0;
+            for (PlannedPage shape : shapes) {
+                pages += shape.pages(pageSize);
+            }
+            return pages;
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.bbolt;
 
+import dev.pharos.kvstore.bbolt.Page.PageFormat;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;

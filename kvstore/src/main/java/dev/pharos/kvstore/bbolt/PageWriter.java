@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.bbolt;
 
+import dev.pharos.kvstore.bbolt.Page.ElementKind;
+import dev.pharos.kvstore.bbolt.Page.PageFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

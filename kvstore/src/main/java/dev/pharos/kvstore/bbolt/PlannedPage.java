@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.bbolt;
 
+import dev.pharos.kvstore.bbolt.Page.PageFormat;
+
 /**
  * The size of a page, kept between the two passes. {@code bytes} includes header, elements, keys and values. An empty
  * page has an empty first key.

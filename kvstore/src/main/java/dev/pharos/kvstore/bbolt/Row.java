@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.bbolt;
 
+import dev.pharos.kvstore.bbolt.Page.PageFormat;
+
 /** A key-value pair that is being written to a page. */
 final class Row {
     private final byte[] key;

@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.bbolt;
 
+import dev.pharos.kvstore.bbolt.BoltDatabase.BucketLocation;
+import dev.pharos.kvstore.bbolt.Page.ElementKind;
 import java.nio.channels.FileChannel;
 import java.util.Optional;
 
@@ -27,7 +29,7 @@ public final class StoredBucket implements BucketRows {
 
     /**
      * Returns a cursor over the rows in the file. It needs a fixed-size buffer and one page per level of the tree.
-     * Damage is reported with a {@link BoltDatabaseException}, here and by the cursor.
+     * Damage is reported with a {@code BoltDatabaseException}, here and by the cursor.
      */
     @Override
     public BucketCursor rows() {

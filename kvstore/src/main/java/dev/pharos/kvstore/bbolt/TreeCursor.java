@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.bbolt;
 
+import dev.pharos.kvstore.bbolt.Page.ElementKind;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.bbolt;
 
+import dev.pharos.kvstore.bbolt.BucketTree.KeyBounds;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

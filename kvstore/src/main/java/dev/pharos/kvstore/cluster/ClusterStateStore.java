@@ -64,4 +64,15 @@ public final class ClusterStateStore {
         state = new ClusterState(state.members(), state.removed(), state.version(), downgrade);
         rows.saveDowngrade(downgrade);
     }
+
+    /** Stores the cluster membership. Changes become durable together with the log entry that made them. */
+    public interface ClusterPersistence {
+        void save(ClusterMember member);
+
+        void deleteMember(long id);
+
+        void saveVersion(String version);
+
+        void saveDowngrade(DowngradeTarget downgrade);
+    }
 }

@@ -132,4 +132,21 @@ public final class UrlListComparison {
         return url.scheme().label() + "://" + host
                 + url.address().substring(url.address().lastIndexOf(':'));
     }
+
+    /** Resolves host names. May block on DNS. */
+    @FunctionalInterface
+    public interface HostResolver {
+        /** The resolver of the operating system. */
+        HostResolver SYSTEM = HostResolver::ofSystem;
+
+        InetAddress resolve(String host) throws UnknownHostException;
+
+        private static InetAddress ofSystem(String host) throws UnknownHostException {
+            if (host.isEmpty()) {
+                // Java would resolve an empty name to the loopback address.
+                throw new UnknownHostException("empty host name");
+            }
+            return InetAddress.getByName(host);
+        }
+    }
 }

@@ -2,27 +2,42 @@ package dev.pharos.kvstore.datadir;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
+import dev.pharos.kvstore.backend.BackendException;
+import dev.pharos.kvstore.bbolt.BoltDatabase.BoltDatabaseException;
 import dev.pharos.kvstore.datadir.DataDirContent.Broken;
 import dev.pharos.kvstore.datadir.DataDirContent.OfEtcd;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
-import dev.pharos.raft.storage.LogContent;
 import dev.pharos.raft.storage.SegmentFinder;
 import dev.pharos.raft.storage.SegmentName;
 import dev.pharos.raft.storage.SnapshotStore;
 import dev.pharos.raft.storage.WalRecovery;
+import dev.pharos.raft.storage.WalRecovery.LogContent;
 import dev.pharos.raft.storage.disk.DiskLock;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
+import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.wire.internal.DurableFiles;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The data directory of a member and the paths in it. Creating the object doesn't access the disk. */
 public final class DataDir {
@@ -312,5 +327,264 @@ public final class DataDir {
     /** The file in which the console notes when this member applied which revision. */
     public Path timeline() {
         return member().resolve("timeline");
+    }
+
+    /**
+     * The stores in a data directory. The first one is named {@code kv}. A store from a snapshot is named after the
+     * snapshot's index, and gets this name when it is complete. The newest one is used; all others can be deleted.
+     */
+    record StoreFolders(Path member) {
+        private static final String FIRST = "kv";
+        private static final Pattern OF_SNAPSHOT = Pattern.compile("kv-[0-9a-f]{16}");
+
+        /** Returns the directory of the store to use, which may not exist yet. */
+        Path current() {
+            return all().stream()
+                    .filter(folder -> OF_SNAPSHOT.matcher(name(folder)).matches())
+                    .max(Comparator.comparing(StoreFolders::name))
+                    .orElse(member.resolve(FIRST));
+        }
+
+        Path ofSnapshot(long index) {
+            return member.resolve(String.format("%s-%016x", FIRST, index));
+        }
+
+        Path unfinished() {
+            return member.resolve("kv.tmp");
+        }
+
+        /** Deletes all other stores. None of them may be open. */
+        void removeOthers() {
+            Path current = current();
+            for (Path folder : all()) {
+                if (!folder.equals(current)) {
+                    DurableDirectories.remove(folder);
+                }
+            }
+        }
+
+        private List<Path> all() {
+            if (!Files.isDirectory(member)) {
+                return List.of();
+            }
+            try (Stream<Path> files = Files.list(member)) {
+                return files.filter(this::isStore).toList();
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+
+        private boolean isStore(Path file) {
+            String name = name(file);
+            return name.equals(FIRST)
+                    || file.equals(unfinished())
+                    || OF_SNAPSHOT.matcher(name).matches();
+        }
+
+        private static String name(Path file) {
+            return Optional.ofNullable(file.getFileName()).map(Path::toString).orElse("");
+        }
+    }
+
+    /** Finds files of other programs in a directory where no member was ever started. Only reads. */
+    private record ForeignFileCheck(DataDir dir) {
+        private static final int MAX_NAMES = 5;
+
+        /**
+         * Files of the file system and of scripts that start a server: logs, process ids, options. Generated certificates
+         * ({@code fixtures}) are written before the member, and former members are kept as {@code member.SUFFIX}.
+         */
+        private static final Pattern HARMLESS = Pattern.compile(
+                "\\..*|member\\..*|lost\\+found|fixtures|stdout|stderr|(.*\\.)?(log|out|err|pid|conf|ya?ml|json|env)");
+
+        /** @throws UnusableDataDirException if there are such files */
+        void requireNone() {
+            List<String> names = names();
+            if (!names.isEmpty()) {
+                String rest = names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "";
+                throw new UnusableDataDirException(dir.root() + " belongs to something else, for it has "
+                        + names.stream().limit(MAX_NAMES).collect(Collectors.joining(", ")) + rest
+                        + ": choose an empty or new directory as --data-dir; to use this one anyway, first create "
+                        + dir.member());
+            }
+        }
+
+        private List<String> names() {
+            if (!Files.isDirectory(dir.root()) || Files.exists(dir.member())) {
+                return List.of();
+            }
+            try (Stream<Path> files = Files.list(dir.root())) {
+                return files.filter(file -> !dir.log().startsWith(file))
+                        .map(file -> String.valueOf(file.getFileName()))
+                        .filter(name -> !HARMLESS.matcher(name).matches())
+                        .sorted()
+                        .toList();
+            } catch (IOException unreadable) {
+                throw new UnusableDataDirException(
+                        "the directory " + dir.root() + " can't be read: " + unreadable, unreadable);
+            }
+        }
+    }
+
+    /**
+     * Warns if other users can enter a directory. The permissions aren't changed, because they may be intentional, and the
+     * directories with the data are closed to others anyway.
+     */
+    static final class DirectoryPermissionCheck {
+        private static final System.Logger LOG = System.getLogger(DirectoryPermissionCheck.class.getName());
+        private static final Set<PosixFilePermission> OTHERS =
+                EnumSet.complementOf(EnumSet.copyOf(PosixFilePermissions.fromString("rwx------")));
+
+        private DirectoryPermissionCheck() {}
+
+        static void warnIfOpen(Path folder) {
+            try {
+                if (!Files.isDirectory(folder)) {
+                    return;
+                }
+                Set<PosixFilePermission> found = Files.getPosixFilePermissions(folder);
+                if (found.stream().anyMatch(OTHERS::contains)) {
+                    LOG.log(
+                            System.Logger.Level.WARNING,
+                            "the directory {0} has the permissions {1}; rwx------ is recommended to keep other users out",
+                            folder,
+                            PosixFilePermissions.toString(found));
+                }
+            } catch (IOException | UnsupportedOperationException unknown) {
+                LOG.log(System.Logger.Level.DEBUG, "can't read the permissions of {0}: {1}", folder, unknown);
+            }
+        }
+    }
+
+    /** Locks a data directory. Waits, because the previous process may still be shutting down. */
+    private record DataDirLocker(Path folder) {
+        private static final System.Logger LOG = System.getLogger(DataDirLocker.class.getName());
+        private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
+
+        DiskLock lock(Duration timeout) {
+            FileSystemDisk disk = open();
+            long deadline = System.nanoTime() + timeout.toNanos();
+            boolean hasLogged = false;
+            while (true) {
+                try {
+                    return disk.lock();
+                } catch (StorageException taken) {
+                    if (taken.getCause() != null) {
+                        throw new UnusableDataDirException(String.valueOf(taken.getMessage()), taken);
+                    }
+                    if (System.nanoTime() - deadline >= 0 || Thread.currentThread().isInterrupted()) {
+                        throw new UnusableDataDirException(
+                                taken.getMessage()
+                                        + ": two members can't share a data directory; stop the other one or choose"
+                                        + " another --data-dir",
+                                taken);
+                    }
+                    if (!hasLogged) {
+                        hasLogged = true;
+                        LOG.log(
+                                System.Logger.Level.WARNING,
+                                "waiting for the lock of the data directory: {0}",
+                                taken.getMessage());
+                    }
+                    LockSupport.parkNanos(POLL_NANOS);
+                }
+            }
+        }
+
+        private FileSystemDisk open() {
+            try {
+                return FileSystemDisk.at(folder);
+            } catch (StorageException failed) {
+                String reason =
+                        failed.getCause() instanceof FileSystemException cause ? reason(cause) : failed.getMessage();
+                throw new UnusableDataDirException(
+                        "the directory " + folder + " can't be created: " + reason + "; choose another --data-dir", failed);
+            }
+        }
+
+        /** The message of such an exception often contains only the file name. */
+        private static String reason(FileSystemException failure) {
+            if (failure instanceof AccessDeniedException) {
+                return "the user " + System.getProperty("user.name") + " may not write to "
+                        + Path.of(failure.getFile()).getParent();
+            }
+            return failure.getReason() == null
+                    ? failure.getClass().getSimpleName() + " " + failure.getFile()
+                    : String.valueOf(failure.getMessage());
+        }
+    }
+
+    /**
+     * Converts a restored backup into the data directory of a member. The log and its snapshot are kept. The database is
+     * imported into a store with a temporary name, which is then renamed, and only after that the database is moved aside.
+     * After an interruption at any point, the next start continues.
+     */
+    static final class RestoredBackupImport {
+        private static final System.Logger LOG = System.getLogger(RestoredBackupImport.class.getName());
+
+        /** The completed steps. */
+        enum Step {
+            STORE_FILLED,
+            STORE_IN_PLACE,
+            DATABASE_ASIDE
+        }
+
+        private final DataDir dir;
+        private final RestoredFromBackup restored;
+        private final BackendOptions options;
+        private final Consumer<Step> progress;
+
+        RestoredBackupImport(DataDir dir, RestoredFromBackup restored, BackendOptions options, Consumer<Step> progress) {
+            this.dir = dir;
+            this.restored = restored;
+            this.options = options;
+            this.progress = progress;
+        }
+
+        /**
+         * Imports the backup. The caller must have locked the directory.
+         *
+         * @throws UnusableDataDirException if the database is damaged or can't be read or written; the backup is unchanged
+         *     then
+         */
+        public static void run(DataDir dir, RestoredFromBackup restored, BackendOptions options) {
+            new RestoredBackupImport(dir, restored, options, step -> {}).run();
+        }
+
+        void run() {
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "taking in the backup that was restored in {0}, for {1}",
+                    dir.root(),
+                    restored.identity());
+            try {
+                if (!Files.exists(dir.store())) {
+                    importDatabase();
+                    DurableDirectories.move(dir.unfinishedStore(), dir.store());
+                    progress.accept(Step.STORE_IN_PLACE);
+                }
+                DurableDirectories.move(dir.database(), dir.importedDatabase());
+                progress.accept(Step.DATABASE_ASIDE);
+            } catch (UncheckedIOException failed) {
+                throw failure(failed);
+            }
+            LOG.log(System.Logger.Level.INFO, "the backup is taken in; {0} is not needed any more", dir.importedDatabase());
+        }
+
+        private void importDatabase() {
+            DurableDirectories.remove(dir.unfinishedStore());
+            try {
+                new EtcdDatabaseImporter(dir.database(), dir.unfinishedStore(), options).run(restored);
+            } catch (BoltDatabaseException | BackendException | IllegalArgumentException | UncheckedIOException damage) {
+                DurableDirectories.remove(dir.unfinishedStore());
+                throw failure(damage);
+            }
+            progress.accept(Step.STORE_FILLED);
+        }
+
+        private UnusableDataDirException failure(RuntimeException reason) {
+            return new UnusableDataDirException(
+                    "the backup in " + dir.database() + " can't be imported: " + reason.getMessage(), reason);
+        }
     }
 }

@@ -7,12 +7,19 @@ import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.BackendException;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.bbolt.BoltDatabase;
-import dev.pharos.kvstore.bbolt.BoltDatabaseException;
+import dev.pharos.kvstore.bbolt.BoltDatabase.BoltDatabaseException;
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.datadir.DataDirContent.Broken;
 import dev.pharos.kvstore.datadir.DataDirContent.Empty;
 import dev.pharos.kvstore.datadir.DataDirContent.OfEtcd;
 import dev.pharos.kvstore.datadir.DataDirContent.Ours;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
+import dev.pharos.raft.codec.MalformedRecordException;
+import dev.pharos.raft.codec.MembershipChangeCodec;
+import dev.pharos.raft.model.Entry;
+import dev.pharos.raft.model.MembershipChange;
+import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.storage.SegmentFinder;
 import dev.pharos.raft.storage.SegmentName;
 import dev.pharos.raft.storage.SnapshotStore;
@@ -21,6 +28,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -159,6 +167,40 @@ final class DataDirInspector {
                             + " backup with this one"));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    /**
+     * Reads the members of a restored data directory from its log. The database of etcd 3.4 doesn't contain them after a
+     * restore; later releases store them in both places.
+     */
+    private static final class RestoredMembershipReader {
+        private RestoredMembershipReader() {}
+
+        static DataDirContent read(DataDir dir, FirstSegmentSummary log, SnapshotStore snapshots) {
+            Optional<Snapshot> snapshot = snapshots.load(log.snapshotAt());
+            if (snapshot.isEmpty()) {
+                return new Broken("the log in " + dir.log() + " starts with the snapshot at " + log.snapshotAt()
+                        + ", which is missing in " + dir.snapshots() + "; restore the backup again into a new directory");
+            }
+            List<ClusterMember> members = new ArrayList<>();
+            for (Entry entry : log.changes()) {
+                try {
+                    MembershipChange change = MembershipChangeCodec.decode(entry);
+                    members.add(MemberJson.read(new String(change.context().array(), UTF_8)));
+                } catch (MalformedRecordException | IllegalArgumentException malformed) {
+                    return new Broken("entry " + entry.id() + " of the log in " + dir.log() + " contains no valid member: "
+                            + malformed.getMessage());
+                }
+            }
+            var membership = snapshot.get().membership();
+            boolean complete = membership.members().size() == members.size()
+                    && members.stream().allMatch(member -> membership.contains(member.id()));
+            if (!complete || !membership.contains(log.identity().memberId())) {
+                return new Broken("the log in " + dir.log() + " of " + log.identity() + " has the members " + members
+                        + ", but the snapshot has " + membership);
+            }
+            return new RestoredFromBackup(log.identity(), log.snapshotAt(), membership, members);
         }
     }
 }

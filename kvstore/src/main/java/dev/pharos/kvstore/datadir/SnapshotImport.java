@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.datadir;
 
-import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Snapshot;

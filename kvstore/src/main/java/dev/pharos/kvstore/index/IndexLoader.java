@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.index;
 
+import dev.pharos.kvstore.index.IndexEntryCodec.EncodedIndexEntry;
+import dev.pharos.kvstore.index.InnerNode.SplitNode;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -244,4 +244,13 @@ final class InnerNode extends IndexNode {
             separatorHeapBytes += SEPARATOR_BYTES + separators[i].length;
         }
     }
+
+    /**
+     * The right part of a split node.
+     *
+     * @param separator greater than every key to the left, and less than or equal to every key in the node
+     */
+    // The separator is shared but never modified, and records of this type are never compared.
+    @SuppressWarnings("ArrayRecordComponent")
+    record SplitNode(byte[] separator, IndexNode node) {}
 }

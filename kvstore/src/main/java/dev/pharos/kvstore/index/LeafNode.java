@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.index;
 
+import dev.pharos.kvstore.index.IndexEntryCodec.EncodedIndexEntry;
 import dev.pharos.wire.value.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

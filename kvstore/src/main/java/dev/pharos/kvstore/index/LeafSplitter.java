@@ -1,5 +1,8 @@
 package dev.pharos.kvstore.index;
 
+import dev.pharos.kvstore.index.IndexEntryCodec.EncodedIndexEntry;
+import dev.pharos.kvstore.index.InnerNode.SplitNode;
+
 /** Splits, merges and extends leaves. */
 final class LeafSplitter {
     private LeafSplitter() {}

@@ -2,10 +2,12 @@ package dev.pharos.kvstore.lease;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -204,6 +206,136 @@ public final class LeaseReaper {
             inFlight--;
         } else {
             failed.add(result.id());
+        }
+    }
+
+    /**
+     * Periodically checks all leases and proposes checkpoints for those that are due. It proposes one entry at a time and
+     * continues when that entry is applied. After a failure, the leases are due again in the next round.
+     *
+     * <p>Owned by the reaper's thread.
+     */
+    private static final class LeaseCheckpointer {
+        /** A tenth of the default checkpoint interval, so a checkpoint is late by at most that much. */
+        private static final long ROUND_INTERVAL_NANOS = 30_000_000_000L;
+
+        /** How many slots are checked while the lock is held. */
+        private static final int SLOTS_PER_LOCK = 1000;
+
+        private final LeaseStore leases;
+        private final LeaseProposals proposals;
+        private final int checkpointsPerEntry;
+        private final Executor executor;
+        private final LongSupplier nanoClock;
+
+        private long lastRoundNanos;
+        private boolean isRunning;
+
+        LeaseCheckpointer(
+                LeaseStore leases,
+                LeaseProposals proposals,
+                int checkpointsPerEntry,
+                Executor executor,
+                LongSupplier nanoClock) {
+            this.leases = leases;
+            this.proposals = proposals;
+            this.checkpointsPerEntry = checkpointsPerEntry;
+            this.executor = executor;
+            this.nanoClock = nanoClock;
+            this.lastRoundNanos = nanoClock.getAsLong();
+        }
+
+        void check() {
+            long now = nanoClock.getAsLong();
+            if (!isRunning && now - lastRoundNanos >= ROUND_INTERVAL_NANOS) {
+                lastRoundNanos = now;
+                isRunning = true;
+                checkFrom(0);
+            }
+        }
+
+        private void checkFrom(int from) {
+            int position = from;
+            while (position != LeaseStore.DueCheckpoints.END) {
+                LeaseStore.DueCheckpoints part =
+                        leases.dueCheckpoints(position, Math.min(SLOTS_PER_LOCK, checkpointsPerEntry));
+                position = part.nextPosition();
+                if (!part.due().isEmpty()) {
+                    propose(part);
+                    return;
+                }
+            }
+            isRunning = false;
+        }
+
+        private void propose(LeaseStore.DueCheckpoints part) {
+            CompletionStage<?> proposed;
+            try {
+                proposed = proposals.checkpoint(part.due(), part.term());
+            } catch (RuntimeException refused) {
+                proposed = CompletableFuture.failedFuture(refused);
+            }
+            proposed.whenComplete(
+                    (done, failure) -> continueFrom(failure == null ? part.nextPosition() : LeaseStore.DueCheckpoints.END));
+        }
+
+        /** Called on any thread. */
+        private void continueFrom(int position) {
+            try {
+                executor.execute(() -> checkFrom(position));
+            } catch (RejectedExecutionException closing) {
+                // The server is shutting down, so no further checkpoints are needed.
+            }
+        }
+    }
+
+    /**
+     * Exponential backoff for revokes while an alarm rejects them, so that the log doesn't fill up with entries that have
+     * no effect. Owned by the reaper's thread.
+     */
+    static final class RevokeBackoff {
+        static final Duration INITIAL_DELAY = Duration.ofMillis(500);
+        static final Duration MAX_DELAY = Duration.ofSeconds(8);
+
+        private static final System.Logger LOG = System.getLogger(RevokeBackoff.class.getName());
+
+        private final ExponentialBackoff backoff = new ExponentialBackoff(INITIAL_DELAY, MAX_DELAY);
+        private boolean isActive;
+
+        private long nextAttemptNanos;
+
+        /** Many revokes may be in flight and rejected together; only the first rejection extends the delay. */
+        void rejected(long nowNanos) {
+            if (!isActive()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "expired leases can't be revoked while an alarm is active; retrying until the alarm is cleared"
+                                + " (see 'etcdctl alarm list')");
+                start(nowNanos);
+            } else if (mayRetry(nowNanos)) {
+                start(nowNanos);
+            }
+        }
+
+        private void start(long nowNanos) {
+            isActive = true;
+            nextAttemptNanos = nowNanos + backoff.nextDelay().toNanos();
+        }
+
+        void applied() {
+            isActive = false;
+            backoff.reset();
+        }
+
+        /**
+         * Returns whether the last revokes were rejected. One revoke is then enough to test whether the alarm is cleared.
+         */
+        boolean isActive() {
+            return isActive;
+        }
+
+        boolean mayRetry(long nowNanos) {
+            return !isActive() || nowNanos - nextAttemptNanos >= 0;
         }
     }
 }

@@ -10,9 +10,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
@@ -481,5 +485,111 @@ public final class LeaseStore {
         long[] sorted = new long[ids.length];
         Arrays.setAll(sorted, i -> ids[order[i]]);
         return sorted;
+    }
+
+    /**
+     * Settings of the leases. The minimum TTL must be the same on every member.
+     *
+     * @param minTtlSeconds shorter TTLs are raised to this value
+     * @param checkpoints whether the leader stores the remaining TTL of long leases
+     * @param checkpointInterval how far the stored TTL may lag behind; leases with less time left get no checkpoint
+     * @param expiriesPerSecond the maximum number of leases that a new leader lets expire within a second
+     */
+    public record LeaseOptions(
+            long minTtlSeconds, Checkpoints checkpoints, Duration checkpointInterval, int expiriesPerSecond) {
+        private static final Duration CHECKPOINT_INTERVAL = Duration.ofMinutes(5);
+        private static final int EXPIRIES_PER_SECOND = 25_000;
+
+        /** etcd's feature gate {@code LeaseCheckpoint}. */
+        public enum Checkpoints {
+            OFF,
+            ON
+        }
+
+        public LeaseOptions {
+            if (minTtlSeconds < 1 || expiriesPerSecond < 1 || checkpointInterval.toSeconds() < 1) {
+                throw new IllegalArgumentException("the bounds of leases must be positive");
+            }
+        }
+
+        public static LeaseOptions of(long minTtlSeconds, Checkpoints checkpoints) {
+            return new LeaseOptions(minTtlSeconds, checkpoints, CHECKPOINT_INTERVAL, EXPIRIES_PER_SECOND);
+        }
+
+        /** Returns the shortest TTL that leaves enough time for an election. */
+        public static long minTtlSeconds(int electionTicks, Duration heartbeat) {
+            Duration min = heartbeat.multipliedBy(3L * electionTicks / 2);
+            return Math.max(1, min.plusSeconds(1).minusNanos(1).toSeconds());
+        }
+    }
+
+    /**
+     * The renewals that wait until their expired lease is revoked; at most one future for each lease.
+     *
+     * <p>Guarded by the lock of {@link LeaseStore}. The returned {@link Runnable}s complete futures, so they run outside
+     * the lock.
+     */
+    private static final class RevokeWaiters {
+        private final Map<Long, CompletableFuture<Void>> waiting = new HashMap<>();
+        private List<CompletableFuture<Void>> ended = new ArrayList<>();
+
+        CompletionStage<Void> await(long id) {
+            return waiting.computeIfAbsent(id, any -> new CompletableFuture<>()).minimalCompletionStage();
+        }
+
+        void revoked(long id) {
+            CompletableFuture<Void> future = waiting.isEmpty() ? null : waiting.remove(id);
+            if (future != null) {
+                ended.add(future);
+            }
+        }
+
+        Runnable completeRevoked() {
+            if (ended.isEmpty()) {
+                return () -> {};
+            }
+            List<CompletableFuture<Void>> futures = ended;
+            ended = new ArrayList<>();
+            return () -> futures.forEach(future -> future.complete(null));
+        }
+
+        /** Fails all futures: the renewals must be sent to the next leader. */
+        Runnable failAll() {
+            List<CompletableFuture<Void>> futures = new ArrayList<>(waiting.values());
+            waiting.clear();
+            return () -> futures.forEach(
+                    future -> future.completeExceptionally(new RequestRejectedException(EtcdError.NOT_PRIMARY_LESSOR)));
+        }
+    }
+
+    /** The leases that a tenant has asked for, and how many of them have no keys. */
+    public record LeaseCount(Tenant owner, int leases, int withoutKeys) {}
+
+    /**
+     * The granted and the remaining TTL of a lease.
+     *
+     * @param remainingSeconds rounded to whole seconds; 0 or less if an expired lease waits for its revoke
+     */
+    public record TimeToLive(long grantedSeconds, long remainingSeconds) {}
+
+    /** The result of renewing a lease on this member. */
+    sealed interface LeaseRenewalResult {
+        /** The lease was renewed for its full TTL. */
+        record Renewed(long ttlSeconds) implements LeaseRenewalResult {}
+
+        /** The lease doesn't exist. */
+        record NotFound() implements LeaseRenewalResult {}
+
+        /** This member isn't the leader, and only the leader renews leases. */
+        record NotLeader() implements LeaseRenewalResult {}
+
+        /** The lease has expired. The stage completes when it is revoked. */
+        record Expired(CompletionStage<Void> revoked) implements LeaseRenewalResult {}
+
+        /**
+         * The log contains a checkpoint with a shorter remaining TTL. It must be cleared first, because the next leader
+         * would use it.
+         */
+        record Checkpointed(long term) implements LeaseRenewalResult {}
     }
 }

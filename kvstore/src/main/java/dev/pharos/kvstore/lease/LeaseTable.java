@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.lease;
 
+import dev.pharos.kvstore.lease.LeaseStore.LeaseCount;
 import dev.pharos.wire.internal.Tenant;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.model;
 
 import dev.pharos.wire.value.KeyRange;
+import java.util.List;
 
 /**
  * A query for the key-value pairs in a range.
@@ -79,4 +80,12 @@ public record RangeQuery(KeyRange range, long revision, long limit, Sort sort, F
     public RangeQuery withContent(Content otherContent) {
         return new RangeQuery(range, revision, limit, sort, filter, otherContent);
     }
+
+    /**
+     * The result of a range query.
+     *
+     * @param more whether the limit left out further pairs
+     * @param count the number of keys in the range, regardless of limit and filter
+     */
+    public record RangeResult(List<EncodedKeyValue> kvs, boolean more, long count) {}
 }

@@ -3,11 +3,16 @@ package dev.pharos.kvstore.mvcc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.kvstore.model.Event.SubRevision;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
 import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
@@ -88,5 +93,54 @@ final class KeyValueHasher {
             }
             return true;
         });
+    }
+
+    /** The records of a store, in order, each with the position of the key's previous record. */
+    interface RecordSource {
+        /**
+         * Passes records to the visitor until it returns false.
+         *
+         * @param fromRevision earlier records may be skipped
+         * @param visitor returns whether it wants more records
+         */
+        void visit(long fromRevision, Predicate<HistoryRow> visitor);
+    }
+
+    /**
+     * A compact set of sub-revisions, of which there may be millions. Most are the first change of their revision, so their
+     * revision numbers are kept in an array. Add all elements before the first {@link #contains}.
+     */
+    private static final class SubRevisionSet {
+        private long[] firstChanges = new long[256];
+        private int firstCount;
+        private boolean sorted = true;
+        private final Set<SubRevision> otherChanges = new HashSet<>();
+
+        void add(SubRevision revision) {
+            if (revision.sub() != 0) {
+                otherChanges.add(revision);
+                return;
+            }
+            if (firstCount == firstChanges.length) {
+                firstChanges = Arrays.copyOf(firstChanges, 2 * firstChanges.length);
+            }
+            firstChanges[firstCount++] = revision.revision();
+            sorted = false;
+        }
+
+        boolean isEmpty() {
+            return firstCount == 0 && otherChanges.isEmpty();
+        }
+
+        boolean contains(SubRevision revision) {
+            if (revision.sub() != 0) {
+                return otherChanges.contains(revision);
+            }
+            if (!sorted) {
+                Arrays.sort(firstChanges, 0, firstCount);
+                sorted = true;
+            }
+            return Arrays.binarySearch(firstChanges, 0, firstCount, revision.revision()) >= 0;
+        }
     }
 }

@@ -1,21 +1,30 @@
 package dev.pharos.kvstore.mvcc;
 
 import dev.pharos.kvstore.backend.Backend;
+import dev.pharos.kvstore.backend.BackendCursor;
 import dev.pharos.kvstore.backend.BackendException;
 import dev.pharos.kvstore.backend.BackendSnapshot;
 import dev.pharos.kvstore.backend.ColumnFamily;
+import dev.pharos.kvstore.backend.RowBatch;
+import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.failpoint.Failpoint;
+import dev.pharos.kvstore.index.IndexEntry;
+import dev.pharos.kvstore.index.IndexLoader;
 import dev.pharos.kvstore.index.KeyIndex;
 import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
+import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.EventHistory;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.mvcc.record.CurrentRow;
+import dev.pharos.kvstore.mvcc.record.KeyValueMetadata;
 import dev.pharos.kvstore.mvcc.record.MetaRow;
 import dev.pharos.raft.check.Invariant;
 import dev.pharos.raft.check.OwnerThread;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -306,5 +315,154 @@ public final class MvccStore implements AutoCloseable, EventHistory {
     @Override
     public void close() {
         compactor.close();
+    }
+
+    /**
+     * Settings for compactions, and the memory of the store.
+     *
+     * @param compactionBatch the number of records that the compactor checks per write
+     * @param compactionPause the pause after each of these writes
+     * @param rememberedHashes the number of compactions whose hash is kept; 0 disables the hashes
+     * @param memory the limits of the store's caches and reads
+     */
+    public record StoreOptions(int compactionBatch, Duration compactionPause, int rememberedHashes, Memory memory) {
+        private static final StoreOptions DEFAULT = new StoreOptions(1000, Duration.ZERO, 10);
+
+        /**
+         * Limits for the heap, in bytes.
+         *
+         * @param oldIndexBytes old indexes that clients read in pages; one is always kept
+         * @param v2CacheBytes the cache of v2 keys
+         * @param txnReadBytes what one transaction may read when it is applied. Writes that come between the estimate of a
+         *     response and its entry can make it exceed what was admitted
+         */
+        public record Memory(long oldIndexBytes, long v2CacheBytes, long txnReadBytes) {}
+
+        /** The default settings. */
+        public static StoreOptions defaults() {
+            return DEFAULT;
+        }
+
+        public StoreOptions(int compactionBatch, Duration compactionPause, int rememberedHashes) {
+            this(compactionBatch, compactionPause, rememberedHashes, new Memory(64 << 20, 16 << 20, 256 << 20));
+        }
+
+        public StoreOptions {
+            if (compactionBatch < 1 || compactionPause.isNegative() || rememberedHashes < 0) {
+                throw new IllegalArgumentException(
+                        "the compaction batch must be at least 1, and neither pause nor number of hashes may be negative");
+            }
+        }
+    }
+
+    /**
+     * The revisions of a store: current, compacted and finished compaction.
+     *
+     * @param compactRevision the compact revision that readers see; -1 if the store was never compacted
+     * @param finishedRevision the last compact revision whose superseded records are removed; -1 if there is none
+     */
+    record StoreRevisions(long revision, long compactRevision, long finishedRevision) {
+        static final long FIRST_REVISION = 1;
+        static final long NEVER = -1;
+
+        /** Returns the same revisions with another current one. */
+        StoreRevisions(long revision, StoreRevisions others) {
+            this(revision, others.compactRevision, others.finishedRevision);
+        }
+
+        static StoreRevisions of(RowReader rowReader) {
+            return new StoreRevisions(
+                    MetaRow.REVISION.get(rowReader, FIRST_REVISION),
+                    MetaRow.SCHEDULED_COMPACTION.get(rowReader, NEVER),
+                    MetaRow.FINISHED_COMPACTION.get(rowReader, NEVER));
+        }
+    }
+
+    /** Receives every live key that is attached to a lease, while the store is being opened. */
+    @FunctionalInterface
+    public interface LeaseAttachmentListener {
+        void attached(Bytes key, long lease);
+
+        /** For a store whose leases aren't needed. */
+        LeaseAttachmentListener IGNORED = (key, lease) -> {};
+    }
+
+    /**
+     * Builds the index of a store from the newest record of each key. Also deletes the rows of keys that were deleted
+     * before the compact revision, because nobody can read them any more.
+     */
+    private static final class IndexBuilder {
+        private static final int DROPPED_PER_BATCH = 10_000;
+
+        private final Backend backend;
+        private final StoreRevisions revisions;
+        private final LeaseAttachmentListener leases;
+        private final IndexLoader loader = KeyIndex.loader();
+        private final KeyValueMetadata facts = new KeyValueMetadata();
+        private final RowBatch drops;
+
+        IndexBuilder(Backend backend, StoreRevisions revisions, LeaseAttachmentListener leases) {
+            this.backend = backend;
+            this.revisions = revisions;
+            this.leases = leases;
+            this.drops = backend.newBatch();
+        }
+
+        KeyIndex build() {
+            try (BackendCursor rows = backend.scan(ColumnFamily.CURRENT)) {
+                while (rows.next()) {
+                    add(rows.key(), CurrentRow.parse(rows.value()));
+                }
+            }
+            writeDrops();
+            return loader.load();
+        }
+
+        private void add(byte[] key, CurrentRow row) {
+            long revision = row.revision().revision();
+            int sub = row.revision().sub();
+            if (row.kind() == Kind.PUT) {
+                facts.read(row.pair());
+                Bytes bytes = Bytes.wrapUnsafe(key);
+                long pairBytes = EncodedKeyValue.sizeInResponse(row.pair().length());
+                loader.add(new IndexEntry(bytes, revision, sub, facts.createRevision(), facts.version(), pairBytes));
+                if (facts.lease() != 0) {
+                    leases.attached(bytes, facts.lease());
+                }
+            } else if (revision < revisions.compactRevision()) {
+                drops.delete(ColumnFamily.CURRENT, key);
+                if (drops.count() == DROPPED_PER_BATCH) {
+                    writeDrops();
+                }
+            } else {
+                loader.add(IndexEntry.dead(Bytes.wrapUnsafe(key), revision, sub));
+            }
+        }
+
+        private void writeDrops() {
+            backend.write(drops);
+            drops.clear();
+        }
+    }
+
+    /** A view for long reads. Until it is closed, no compaction affects it, and removed data stay on disk. Thread-safe. */
+    public static final class FrozenView implements AutoCloseable {
+        private final ReadView view;
+        private final BackendSnapshot rows;
+
+        FrozenView(ReadView view, BackendSnapshot rows) {
+            this.view = view;
+            this.rows = rows;
+        }
+
+        public ReadView view() {
+            return view;
+        }
+
+        /** Closing it again has no effect. */
+        @Override
+        public void close() {
+            rows.close();
+        }
     }
 }

@@ -5,14 +5,18 @@ import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.Content;
 import dev.pharos.kvstore.model.RangeQuery.Filter;
+import dev.pharos.kvstore.model.RangeQuery.RangeResult;
+import dev.pharos.kvstore.model.RangeQuery.Sort;
 import dev.pharos.kvstore.model.RangeQuery.SortOrder;
 import dev.pharos.kvstore.model.RangeQuery.SortTarget;
-import dev.pharos.kvstore.model.RangeResult;
+import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one range query on a snapshot of the store.
@@ -208,5 +212,137 @@ public final class RangeReader {
             }
         }
         return List.of(contents);
+    }
+
+    /**
+     * The size of a result in key order.
+     *
+     * @param pairBytes the size of its pairs
+     * @param more whether the limit leaves out further pairs
+     * @param count the number of keys in the range at the revision, regardless of limit and filter
+     */
+    public record RangeSize(long pairBytes, boolean more, long count) {}
+
+    /** An immutable copy of a {@link KeyState}. */
+    private record KeySnapshot(
+            Bytes key,
+            long modifiedRevision,
+            int modifiedSub,
+            long createRevision,
+            long version,
+            @Nullable Bytes pair) implements KeyState {
+
+        static KeySnapshot of(KeyState state) {
+            return new KeySnapshot(
+                    state.key(),
+                    state.modifiedRevision(),
+                    state.modifiedSub(),
+                    state.createRevision(),
+                    state.version(),
+                    state.pair());
+        }
+
+        static KeySnapshot of(IndexEntry entry) {
+            return new KeySnapshot(
+                    entry.key(),
+                    entry.modifiedRevision(),
+                    entry.modifiedSub(),
+                    entry.createRevision(),
+                    entry.version(),
+                    null);
+        }
+    }
+
+    /**
+     * Selects the best keys of a sorted range. With a limit, it keeps at most that many, so the first few of a million keys
+     * need little memory. Equal elements stay in key order.
+     */
+    private static final class SortedKeySelector {
+        /** A key with its sort value: a number, or the value of the pair. */
+        private record SortedKey(KeySnapshot found, long number, Bytes value, long position) {}
+
+        private final Sort sort;
+        private final long limit;
+        private final Comparator<SortedKey> order;
+        private final PriorityQueue<SortedKey> worstFirst;
+        private long offered;
+
+        /** @param limit the maximum number of keys to keep; 0 or less for all */
+        SortedKeySelector(Sort sort, long limit) {
+            this.sort = sort;
+            this.limit = limit > 0 ? limit : Long.MAX_VALUE;
+            Comparator<SortedKey> ascending = switch (sort.target()) {
+                case KEY -> Comparator.comparingLong(SortedKey::position);
+                case VERSION, CREATE, MOD -> Comparator.comparingLong(SortedKey::number);
+                case VALUE -> Comparator.comparing(SortedKey::value);
+            };
+            Comparator<SortedKey> wanted = sort.order() == SortOrder.DESCEND ? ascending.reversed() : ascending;
+            this.order = wanted.thenComparingLong(SortedKey::position);
+            this.worstFirst = new PriorityQueue<>(order.reversed());
+        }
+
+        void add(KeyState key, KeyValueFetcher pairs) {
+            long position = offered++;
+            if (canSkip(key)) {
+                return;
+            }
+            SortedKey sortedKey = switch (sort.target()) {
+                case KEY -> new SortedKey(KeySnapshot.of(key), 0, Bytes.EMPTY, position);
+                case VERSION -> new SortedKey(KeySnapshot.of(key), key.version(), Bytes.EMPTY, position);
+                case CREATE -> new SortedKey(KeySnapshot.of(key), key.createRevision(), Bytes.EMPTY, position);
+                case MOD -> new SortedKey(KeySnapshot.of(key), key.modifiedRevision(), Bytes.EMPTY, position);
+                case VALUE -> byValue(key, pairs, position);
+            };
+            worstFirst.add(sortedKey);
+            if (worstFirst.size() > limit) {
+                worstFirst.remove();
+            }
+        }
+
+        /** Returns whether enough better keys are already kept. This avoids creating an object for almost every key. */
+        private boolean canSkip(KeyState key) {
+            SortedKey worst = worstFirst.size() < limit ? null : worstFirst.peek();
+            if (worst == null) {
+                return false;
+            }
+            boolean descending = sort.order() == SortOrder.DESCEND;
+            return switch (sort.target()) {
+                case KEY -> !descending;
+                case VERSION -> isNoBetter(key.version(), worst.number(), descending);
+                case CREATE -> isNoBetter(key.createRevision(), worst.number(), descending);
+                case MOD -> isNoBetter(key.modifiedRevision(), worst.number(), descending);
+                case VALUE -> false;
+            };
+        }
+
+        private static boolean isNoBetter(long number, long worst, boolean descending) {
+            return descending ? number <= worst : number >= worst;
+        }
+
+        private static SortedKey byValue(KeyState key, KeyValueFetcher pairs, long position) {
+            EncodedKeyValue kv = pairs.read(key);
+            KeySnapshot found = new KeySnapshot(
+                    key.key(),
+                    key.modifiedRevision(),
+                    key.modifiedSub(),
+                    key.createRevision(),
+                    key.version(),
+                    kv.encoded());
+            return new SortedKey(found, 0, kv.value(), position);
+        }
+
+        long offered() {
+            return offered;
+        }
+
+        /** Returns the first keys in sort order; all if the limit is 0 or less. */
+        List<KeySnapshot> best(long max) {
+            List<SortedKey> kept = new ArrayList<>(worstFirst);
+            kept.sort(order);
+            return kept.stream()
+                    .limit(max > 0 ? max : Long.MAX_VALUE)
+                    .map(SortedKey::found)
+                    .toList();
+        }
     }
 }

@@ -1,7 +1,7 @@
 package dev.pharos.kvstore.mvcc;
 
 import dev.pharos.kvstore.model.RangeQuery;
-import dev.pharos.kvstore.model.RangeResult;
+import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -8,6 +8,8 @@ import dev.pharos.kvstore.backend.BackendSnapshot;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.mvcc.KeyValueHasher.RecordSource;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
 import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import dev.pharos.wire.error.EtcdError;
@@ -19,6 +21,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
@@ -169,6 +172,19 @@ public final class StoreHash {
                 } else {
                     crc.update(cursor.key());
                     crc.update(cursor.value());
+                }
+            }
+        }
+    }
+
+    /** The history records in the rows of a backend. */
+    private record StoredRecords(RowReader rowReader) implements RecordSource {
+        @Override
+        public void visit(long fromRevision, Predicate<HistoryRow> visitor) {
+            try (BackendCursor cursor = rowReader.scan(ColumnFamily.HISTORY)) {
+                boolean onRow = cursor.seek(HistoryRow.key(fromRevision, 0));
+                while (onRow && visitor.test(HistoryRow.parse(cursor.key(), cursor.value()))) {
+                    onRow = cursor.next();
                 }
             }
         }

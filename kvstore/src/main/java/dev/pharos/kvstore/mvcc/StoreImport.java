@@ -12,6 +12,7 @@ import dev.pharos.kvstore.index.KeyIndex;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.Event.SubRevision;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
 import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import dev.pharos.kvstore.mvcc.record.MetaRow;

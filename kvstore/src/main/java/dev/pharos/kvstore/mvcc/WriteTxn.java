@@ -5,7 +5,7 @@ import dev.pharos.kvstore.index.IndexEntry;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RangeQuery;
-import dev.pharos.kvstore.model.RangeResult;
+import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import dev.pharos.raft.check.Invariant;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;

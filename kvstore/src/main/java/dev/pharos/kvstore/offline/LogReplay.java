@@ -1,20 +1,20 @@
 package dev.pharos.kvstore.offline;
 
 import dev.pharos.kvstore.activestore.ActiveStore;
+import dev.pharos.kvstore.activestore.ActiveStore.SnapshotInstallListener;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreCallbacks;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreLocation;
-import dev.pharos.kvstore.activestore.SnapshotInstallListener;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.KvStateMachine;
 import dev.pharos.kvstore.apply.KvStateMachine.Listeners;
 import dev.pharos.kvstore.apply.MembershipRules;
 import dev.pharos.kvstore.apply.ResponseHeaderFactory;
 import dev.pharos.kvstore.apply.SnapshotInstaller;
-import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.datadir.DataDir;
-import dev.pharos.kvstore.lease.LeaseOptions;
 import dev.pharos.kvstore.lease.LeaseStore;
-import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.raft.codec.MembershipChangeCodec;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.Membership;

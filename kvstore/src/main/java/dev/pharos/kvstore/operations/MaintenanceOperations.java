@@ -19,11 +19,13 @@ import dev.pharos.wire.proto.etcdserverpb.HashResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.MoveLeaderResponse;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** The status of the member, alarms, hashes, defragmentation and leadership transfer. Thread-safe. */
 public final class MaintenanceOperations {
@@ -168,5 +170,47 @@ public final class MaintenanceOperations {
 
     private static boolean mayLead(ClusterMember candidate) {
         return !candidate.isLearner() && candidate.hasStarted();
+    }
+
+    /** Maintenance of the whole store, including everything besides the keys. */
+    public interface StoreMaintenance {
+        /** Returns a checksum of all data. Takes long. */
+        int hash();
+
+        /**
+         * Starts rewriting the files without deleted data, unless that is already in progress. Returns immediately; the
+         * stage completes when the rewriting has ended, successfully or not.
+         */
+        CompletionStage<Void> defragment();
+    }
+
+    /** Transfers the leadership to another member and waits until that member is the leader. */
+    public static final class LeaderTransfer {
+        private static final long POLL_INTERVAL_MILLIS = 10;
+
+        private final MemberContext member;
+        private final Duration timeout;
+
+        public LeaderTransfer(MemberContext member, Duration timeout) {
+            this.member = member;
+            this.timeout = timeout;
+        }
+
+        /** Fails with a {@link RequestRejectedException} LEADER_TRANSFER_TIMEOUT if the transfer takes too long. */
+        public CompletableFuture<Void> transferTo(long target) {
+            member.node().transferLeadership(target);
+            return awaitLeader(target, System.nanoTime() + timeout.toNanos());
+        }
+
+        private CompletableFuture<Void> awaitLeader(long target, long deadlineNanos) {
+            if (member.status().leader() == target) {
+                return CompletableFuture.completedFuture(null);
+            }
+            if (System.nanoTime() > deadlineNanos) {
+                return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.LEADER_TRANSFER_TIMEOUT));
+            }
+            Executor later = CompletableFuture.delayedExecutor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            return CompletableFuture.runAsync(() -> {}, later).thenCompose(paused -> awaitLeader(target, deadlineNanos));
+        }
     }
 }

@@ -10,7 +10,7 @@ import dev.pharos.kvstore.model.RangeQuery.Sort;
 import dev.pharos.kvstore.model.RangeQuery.SortOrder;
 import dev.pharos.kvstore.model.RangeQuery.SortTarget;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.mvcc.RangeSize;
+import dev.pharos.kvstore.mvcc.RangeReader.RangeSize;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.validation.RangeQueryMapper;
 import dev.pharos.wire.error.EtcdError;

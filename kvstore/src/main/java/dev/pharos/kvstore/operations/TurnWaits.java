@@ -6,7 +6,7 @@ import com.google.common.collect.Comparators;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.IndexEntry;
 import dev.pharos.kvstore.model.ChangeBatch;
-import dev.pharos.kvstore.model.ChangeBatchListener;
+import dev.pharos.kvstore.model.ChangeBatch.ChangeBatchListener;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RequestRejectedException;

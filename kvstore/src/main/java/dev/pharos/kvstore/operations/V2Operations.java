@@ -3,7 +3,7 @@ package dev.pharos.kvstore.operations;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.alarm.AlarmStore;
 import dev.pharos.kvstore.auth.Principal;
-import dev.pharos.kvstore.backend.BackendClosedException;
+import dev.pharos.kvstore.backend.Backend.BackendClosedException;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.v2store.V2Event;

@@ -1,6 +1,5 @@
 package dev.pharos.kvstore.quota;
 
-import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.formats.internal.Quota.Kind;
 import dev.pharos.formats.internal.Quota.Limit;
@@ -9,6 +8,7 @@ import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.runtime.budget.TokenBucket;
+import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;

@@ -4,6 +4,7 @@ import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.EventHistory;
 import dev.pharos.kvstore.model.EventHistory.Page;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.watch.RecentEvents.EventSpan;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;
 import dev.pharos.wire.error.EtcdError;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.watch;
 
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -191,5 +192,29 @@ final class IntervalTree<T extends RangeItem> {
     private static int compare(KeyRange one, KeyRange other) {
         int byKey = one.key().compareTo(other.key());
         return byKey != 0 ? byKey : one.rangeEnd().compareTo(other.rangeEnd());
+    }
+
+    /** Lists that need little memory for a single element, which is nearly always the case here. */
+    static final class CompactLists {
+        private CompactLists() {}
+
+        static <T> List<T> with(List<T> items, T item) {
+            if (items instanceof ArrayList<T>) {
+                items.add(item);
+                return items;
+            }
+            List<T> grown = new ArrayList<>(items);
+            grown.add(item);
+            return grown;
+        }
+
+        /** Returns the remaining items, or null if there are none. */
+        static <T> @Nullable List<T> without(List<T> items, T item) {
+            if (items.size() > 1) {
+                items.remove(item);
+                return items;
+            }
+            return items.get(0) == item ? null : items;
+        }
     }
 }

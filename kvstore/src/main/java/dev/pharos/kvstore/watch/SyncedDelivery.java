@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.watch;
 
+import dev.pharos.kvstore.watch.RecentEvents.EventSpan;
 import dev.pharos.kvstore.watch.protocol.EncodedEvents;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -2,25 +2,33 @@ package dev.pharos.kvstore.watch;
 
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.model.ChangeBatch;
-import dev.pharos.kvstore.model.ChangeBatchListener;
+import dev.pharos.kvstore.model.ChangeBatch.ChangeBatchListener;
 import dev.pharos.kvstore.model.EventHistory;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.watch.ChangeBatchQueue.PendingBatches;
 import dev.pharos.kvstore.watch.protocol.OpenWatches;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
+import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
 import dev.pharos.kvstore.watch.protocol.WatchSink;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Serves all watches of a member on one thread (etcd: watchableStore). Thread-safe; only {@link #close} blocks.
@@ -257,6 +265,116 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * The environment of a watch hub: clock, random source and callbacks.
+     *
+     * @param nanoClock like {@link System#nanoTime}; only used for progress notifications
+     * @param random only used on the hub's thread
+     * @param onFailure called when the hub stops because of a bug or an unreadable history. The hub ends its streams
+     *     itself.
+     * @param awaitWritten waits until the threads of the connections have handled what the sinks were given
+     */
+    public record WatchHubContext(
+            LongSupplier nanoClock,
+            RandomGenerator random,
+            WatchMetricsListener metrics,
+            Consumer<Throwable> onFailure,
+            Runnable awaitWritten) {
+
+        public static WatchHubContext of(
+                WatchMetricsListener metrics, Consumer<Throwable> onFailure, Runnable awaitWritten) {
+            return new WatchHubContext(System::nanoTime, new SplittableRandom(), metrics, onFailure, awaitWritten);
+        }
+    }
+
+    /**
+     * The queue of tasks for the hub's thread. Bounded by its producers: each stream has a limited number of pending
+     * requests, one notification that it is ready and one that it is closed, and the history has at most two results.
+     * Guarded by its own lock.
+     */
+    private static final class WatchTaskQueue {
+        private final ReentrantLock lock = new ReentrantLock();
+        private final Condition notEmpty = lock.newCondition();
+        private final ArrayDeque<Consumer<WatchEngine>> tasks = new ArrayDeque<>();
+        private boolean woken;
+        private boolean closed;
+
+        /** Adds a task. Returns false if the queue is closed. */
+        boolean put(Consumer<WatchEngine> task) {
+            lock.lock();
+            try {
+                if (closed) {
+                    return false;
+                }
+                tasks.add(task);
+                notEmpty.signal();
+                return true;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Makes {@link #take} return even if there is no task. */
+        void wake() {
+            lock.lock();
+            try {
+                woken = true;
+                notEmpty.signal();
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Waits for tasks until the timeout. */
+        List<Consumer<WatchEngine>> take(long timeoutNanos) throws InterruptedException {
+            lock.lockInterruptibly();
+            try {
+                long remaining = timeoutNanos;
+                while (tasks.isEmpty() && !woken && !closed && remaining > 0) {
+                    remaining = notEmpty.awaitNanos(remaining);
+                }
+                woken = false;
+                return drain();
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        List<Consumer<WatchEngine>> drain() {
+            lock.lock();
+            try {
+                List<Consumer<WatchEngine>> taken = new ArrayList<>(tasks);
+                tasks.clear();
+                return taken;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        boolean isClosed() {
+            lock.lock();
+            try {
+                return closed;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        void close() {
+            lock.lock();
+            try {
+                closed = true;
+                notEmpty.signalAll();
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        static long timeout(boolean moreToDo, long nanosToDeadline) {
+            return moreToDo ? 0 : Math.min(Math.max(nanosToDeadline, 0), TimeUnit.HOURS.toNanos(1));
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.pharos.kvstore.activestore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.kvstore.activestore.ActiveStore.SnapshotInstallStep;
 import dev.pharos.kvstore.datadir.ReceivedSnapshotFiles;
 import dev.pharos.kvstore.datadir.UnusableDataDirException;
 import dev.pharos.raft.codec.ProtoWriter;

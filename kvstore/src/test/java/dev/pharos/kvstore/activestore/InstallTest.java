@@ -8,7 +8,7 @@ import static dev.pharos.kvstore.validation.TestRequests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.kvstore.backend.BackendClosedException;
+import dev.pharos.kvstore.backend.Backend.BackendClosedException;
 import dev.pharos.kvstore.backup.Backup;
 import dev.pharos.kvstore.cluster.DowngradeTarget;
 import dev.pharos.kvstore.model.RangeQuery;

@@ -2,6 +2,8 @@ package dev.pharos.kvstore.activestore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.kvstore.activestore.ActiveStore.SnapshotInstallListener;
+import dev.pharos.kvstore.activestore.ActiveStore.SnapshotInstallStep;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreCallbacks;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreLocation;
 import dev.pharos.kvstore.apply.KvStateMachine;
@@ -13,13 +15,13 @@ import dev.pharos.kvstore.backup.FilledStore;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.ReceivedSnapshotFile;
 import dev.pharos.kvstore.datadir.ReceivedSnapshotFiles;
-import dev.pharos.kvstore.lease.LeaseOptions;
-import dev.pharos.kvstore.lease.LeaseOptions.Checkpoints;
 import dev.pharos.kvstore.lease.LeaseStore;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
 import dev.pharos.kvstore.model.RangeQuery;
-import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.watch.WatchHub;
-import dev.pharos.kvstore.watch.WatchHubContext;
+import dev.pharos.kvstore.watch.WatchHub.WatchHubContext;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
 import dev.pharos.raft.codec.MembershipChangeCodec;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.kvstore.alarm.Alarm.Kind;
+import dev.pharos.kvstore.alarm.AlarmStore.AlarmPersistence;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.kvstore.backend.Backend;
-import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.MemberJson;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.kvstore.backend.Backend.BackendClosedException;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import dev.pharos.kvstore.bbolt.BoltDatabase;
 import dev.pharos.kvstore.bbolt.BucketCursor;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.DatabaseFileHash;
-import dev.pharos.kvstore.mvcc.KeyBucketRows;
+import dev.pharos.kvstore.mvcc.DatabaseFileHash.KeyBucketRows;
 import dev.pharos.kvstore.mvcc.StoreImport;
 import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import dev.pharos.wire.value.Bytes;

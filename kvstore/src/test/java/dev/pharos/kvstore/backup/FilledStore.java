@@ -3,15 +3,15 @@ package dev.pharos.kvstore.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.kvstore.backend.Backend;
-import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.RangeQuery;
-import dev.pharos.kvstore.mvcc.LeaseAttachmentListener;
 import dev.pharos.kvstore.mvcc.MvccStore;
-import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.mvcc.MvccStore.LeaseAttachmentListener;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.mvcc.WriteTxn;
 import dev.pharos.raft.codec.MembershipCodec;
 import dev.pharos.raft.codec.ProtoWriter;

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.bbolt;
 
+import dev.pharos.kvstore.bbolt.BoltDatabaseWriter.RootBucket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.kvstore.cluster.ClusterStateStore.ClusterPersistence;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

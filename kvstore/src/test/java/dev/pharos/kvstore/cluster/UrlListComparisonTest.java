@@ -2,6 +2,7 @@ package dev.pharos.kvstore.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.kvstore.cluster.UrlListComparison.HostResolver;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

@@ -1,8 +1,9 @@
 package dev.pharos.kvstore.datadir;
 
 import dev.pharos.kvstore.backup.FilledStore;
+import dev.pharos.kvstore.datadir.DataDir.RestoredBackupImport;
+import dev.pharos.kvstore.datadir.DataDir.RestoredBackupImport.Step;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
-import dev.pharos.kvstore.datadir.RestoredBackupImport.Step;
 import java.nio.file.Path;
 import java.util.Optional;
 

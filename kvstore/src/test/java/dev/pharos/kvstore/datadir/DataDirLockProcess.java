@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.datadir;
 
-import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,8 @@ package dev.pharos.kvstore.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
+import dev.pharos.kvstore.datadir.DataDir.DirectoryPermissionCheck;
 import dev.pharos.raft.storage.disk.DiskLock;
 import java.io.BufferedReader;
 import java.io.IOException;

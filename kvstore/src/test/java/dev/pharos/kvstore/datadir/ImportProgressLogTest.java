@@ -2,6 +2,7 @@ package dev.pharos.kvstore.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.kvstore.datadir.EtcdDatabaseImporter.ImportProgressLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

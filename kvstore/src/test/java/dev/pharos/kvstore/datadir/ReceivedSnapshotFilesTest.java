@@ -2,6 +2,7 @@ package dev.pharos.kvstore.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.kvstore.datadir.DataDir.StoreFolders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.pharos.kvstore.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.kvstore.lease.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.lease;
 
-import dev.pharos.kvstore.lease.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,7 +2,10 @@ package dev.pharos.kvstore.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.kvstore.lease.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseReaper.RevokeBackoff;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.TimeToLive;
 import dev.pharos.wire.error.EtcdError;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,15 +2,17 @@ package dev.pharos.kvstore.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import dev.pharos.kvstore.failpoint.Failpoint;
-import dev.pharos.kvstore.lease.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.TimeToLive;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class LeaseRenewalsTest {

@@ -3,7 +3,10 @@ package dev.pharos.kvstore.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.kvstore.lease.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseRenewalResult;
+import dev.pharos.kvstore.lease.LeaseStore.TimeToLive;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;

@@ -2,7 +2,9 @@ package dev.pharos.kvstore.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.kvstore.lease.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseRenewalResult;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

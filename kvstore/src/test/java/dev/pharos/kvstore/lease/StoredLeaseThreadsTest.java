@@ -2,7 +2,8 @@ package dev.pharos.kvstore.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.kvstore.lease.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,11 +3,14 @@ package dev.pharos.kvstore.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.backend.Backend;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.backend.BackendCursor;
-import dev.pharos.kvstore.backend.BackendOptions;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.RangeQuery;
+import dev.pharos.kvstore.mvcc.MvccStore.LeaseAttachmentListener;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
 import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.value.Bytes;

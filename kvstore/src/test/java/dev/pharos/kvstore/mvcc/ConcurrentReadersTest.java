@@ -3,7 +3,7 @@ package dev.pharos.kvstore.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.model.RangeQuery;
-import dev.pharos.kvstore.model.RangeResult;
+import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.KeyRange;

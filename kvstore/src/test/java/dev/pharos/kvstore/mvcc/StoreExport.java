@@ -7,6 +7,7 @@ import dev.pharos.kvstore.backend.BackendSnapshot;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.Event.SubRevision;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
 import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import dev.pharos.wire.value.Bytes;

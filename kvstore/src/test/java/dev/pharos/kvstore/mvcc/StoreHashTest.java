@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.pharos.kvstore.backend.Backend;
-import dev.pharos.kvstore.backend.BackendOptions;
-import dev.pharos.kvstore.mvcc.LeaseAttachmentListener;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.mvcc.MvccStore;
-import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.mvcc.MvccStore.LeaseAttachmentListener;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.mvcc.WriteTxn;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryType;

@@ -9,11 +9,11 @@ import static dev.pharos.kvstore.validation.TestRequests.when;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.backend.Backend;
-import dev.pharos.kvstore.backend.BackendOptions;
-import dev.pharos.kvstore.mvcc.LeaseAttachmentListener;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.mvcc.MvccStore;
+import dev.pharos.kvstore.mvcc.MvccStore.LeaseAttachmentListener;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.mvcc.ReadView;
-import dev.pharos.kvstore.mvcc.StoreOptions;
 import dev.pharos.kvstore.mvcc.WriteTxn;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;

@@ -8,6 +8,7 @@ import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterMember.Kind;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.ClusterOperations.ReconfigurationCheck;
 import dev.pharos.wire.error.EtcdError;
 import java.util.HashSet;
 import java.util.List;

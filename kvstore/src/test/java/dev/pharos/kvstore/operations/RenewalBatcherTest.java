@@ -2,6 +2,7 @@ package dev.pharos.kvstore.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.kvstore.operations.LeaseOperations.RenewalBatcher;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.proposal.Proposer.RequestIdGenerator;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutResponse;

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.kvstore.proposal.Proposer.RequestIdGenerator;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

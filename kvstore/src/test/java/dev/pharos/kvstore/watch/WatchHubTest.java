@@ -8,6 +8,7 @@ import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.EventHistory;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.watch.MemoryHistory.Change;
+import dev.pharos.kvstore.watch.WatchHub.WatchHubContext;
 import dev.pharos.kvstore.watch.protocol.WatchFlag;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;

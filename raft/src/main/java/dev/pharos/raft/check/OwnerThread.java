@@ -1,5 +1,6 @@
 package dev.pharos.raft.check;
 
+import dev.pharos.raft.check.Invariant.InvariantViolationException;
 import org.jspecify.annotations.Nullable;
 
 /**

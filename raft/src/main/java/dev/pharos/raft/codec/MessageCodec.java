@@ -11,6 +11,7 @@ import dev.pharos.raft.model.RaftMessage.Append;
 import dev.pharos.raft.model.RaftMessage.AppendAccepted;
 import dev.pharos.raft.model.RaftMessage.AppendRejected;
 import dev.pharos.raft.model.RaftMessage.Forward;
+import dev.pharos.raft.model.RaftMessage.Handler;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
 import dev.pharos.raft.model.RaftMessage.HeartbeatAnswer;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
@@ -104,5 +105,160 @@ public final class MessageCodec {
             throw new MalformedRecordException("a read has " + fields.entries.size() + " entries for its context");
         }
         return fields.entries.get(0).data();
+    }
+
+    /** Maps each kind of message to the fields of {@code raftpb.Message}. */
+    private static final class MessageFieldMapper implements Handler<MessageFields> {
+        static final MessageFieldMapper OF = new MessageFieldMapper();
+
+        private MessageFieldMapper() {}
+
+        @Override
+        public MessageFields onAppend(Append append) {
+            MessageFields fields = fields(MessageType.APPEND, append.envelope());
+            fields.position = append.previous();
+            fields.entries = append.entries();
+            fields.commit = append.commit();
+            return fields;
+        }
+
+        @Override
+        public MessageFields onAppendAccepted(AppendAccepted accepted) {
+            MessageFields fields = fields(MessageType.APPEND_ANSWER, accepted.envelope());
+            fields.position = new EntryId(0, accepted.index());
+            return fields;
+        }
+
+        @Override
+        public MessageFields onAppendRejected(AppendRejected rejected) {
+            MessageFields fields = fields(MessageType.APPEND_ANSWER, rejected.envelope());
+            fields.position = new EntryId(rejected.hint().term(), rejected.refused());
+            fields.reject = true;
+            fields.rejectHint = rejected.hint().index();
+            return fields;
+        }
+
+        @Override
+        public MessageFields onHeartbeat(Heartbeat heartbeat) {
+            MessageFields fields = fields(MessageType.HEARTBEAT, heartbeat.envelope());
+            fields.commit = heartbeat.commit();
+            fields.context = heartbeat.context();
+            return fields;
+        }
+
+        @Override
+        public MessageFields onHeartbeatAnswer(HeartbeatAnswer answer) {
+            MessageFields fields = fields(MessageType.HEARTBEAT_ANSWER, answer.envelope());
+            fields.context = answer.context();
+            return fields;
+        }
+
+        @Override
+        public MessageFields onVoteRequest(VoteRequest request) {
+            boolean preVote = request.kind() == VoteKind.PRE_VOTE;
+            MessageFields fields = fields(preVote ? MessageType.PRE_VOTE : MessageType.VOTE, request.envelope());
+            fields.position = request.last();
+            fields.context = request.kind() == VoteKind.TRANSFER ? MessageCodec.TRANSFER : Payload.EMPTY;
+            return fields;
+        }
+
+        @Override
+        public MessageFields onVoteAnswer(VoteAnswer answer) {
+            boolean preVote = answer.kind() == VoteKind.PRE_VOTE;
+            MessageFields fields =
+                    fields(preVote ? MessageType.PRE_VOTE_ANSWER : MessageType.VOTE_ANSWER, answer.envelope());
+            fields.reject = answer.verdict() == Verdict.REFUSED;
+            return fields;
+        }
+
+        @Override
+        public MessageFields onInstallSnapshot(InstallSnapshot install) {
+            MessageFields fields = fields(MessageType.SNAPSHOT, install.envelope());
+            fields.snapshot = install.snapshot();
+            return fields;
+        }
+
+        @Override
+        public MessageFields onTimeoutNow(TimeoutNow timeoutNow) {
+            return fields(MessageType.TIMEOUT_NOW, timeoutNow.envelope());
+        }
+
+        @Override
+        public MessageFields onTransferLeader(TransferLeader transfer) {
+            return fields(MessageType.TRANSFER_LEADER, transfer.envelope());
+        }
+
+        @Override
+        public MessageFields onReadIndexRequest(ReadIndexRequest request) {
+            MessageFields fields = fields(MessageType.READ_INDEX, request.envelope());
+            fields.entries = List.of(entryWithoutIndex(EntryType.NORMAL, request.context()));
+            return fields;
+        }
+
+        @Override
+        public MessageFields onReadIndexAnswer(ReadIndexAnswer answer) {
+            MessageFields fields = fields(MessageType.READ_INDEX_ANSWER, answer.envelope());
+            fields.position = new EntryId(0, answer.index());
+            fields.entries = List.of(entryWithoutIndex(EntryType.NORMAL, answer.context()));
+            return fields;
+        }
+
+        @Override
+        public MessageFields onForward(Forward forward) {
+            MessageFields fields = fields(MessageType.PROPOSE, forward.envelope());
+            fields.entries = forward.proposals().stream()
+                    .map(proposal -> entryWithoutIndex(proposal.type(), proposal.data()))
+                    .toList();
+            return fields;
+        }
+
+        private static MessageFields fields(MessageType type, Envelope envelope) {
+            return new MessageFields(type.number(), envelope);
+        }
+
+        private static Entry entryWithoutIndex(EntryType type, Payload data) {
+            return new Entry(type, 0, 0, data);
+        }
+    }
+
+    /** The types of {@code raftpb.Message} that members send to each other. The other types stay inside a member. */
+    private enum MessageType {
+        PROPOSE(2),
+        APPEND(3),
+        APPEND_ANSWER(4),
+        VOTE(5),
+        VOTE_ANSWER(6),
+        SNAPSHOT(7),
+        HEARTBEAT(8),
+        HEARTBEAT_ANSWER(9),
+        TRANSFER_LEADER(13),
+        TIMEOUT_NOW(14),
+        READ_INDEX(15),
+        READ_INDEX_ANSWER(16),
+        PRE_VOTE(17),
+        PRE_VOTE_ANSWER(18);
+
+        private static final MessageType[] BY_NUMBER = new MessageType[PRE_VOTE_ANSWER.number + 1];
+
+        static {
+            for (MessageType type : values()) {
+                BY_NUMBER[type.number] = type;
+            }
+        }
+
+        private final int number;
+
+        MessageType(int number) {
+            this.number = number;
+        }
+
+        int number() {
+            return number;
+        }
+
+        static Optional<MessageType> numbered(long number) {
+            boolean known = number >= 0 && number < BY_NUMBER.length;
+            return known ? Optional.ofNullable(BY_NUMBER[(int) number]) : Optional.empty();
+        }
     }
 }

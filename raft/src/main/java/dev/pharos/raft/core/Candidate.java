@@ -1,5 +1,7 @@
 package dev.pharos.raft.core;
 
+import dev.pharos.raft.core.RaftCore.ProposalOutcome;
+import dev.pharos.raft.core.RaftCore.RejectionReason;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Envelope;
 import dev.pharos.raft.model.MemberSet;
@@ -15,8 +17,8 @@ import dev.pharos.raft.model.RaftOptions.PreVote;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.model.VoteKind;
 import dev.pharos.raft.quorum.Quorum;
-import dev.pharos.raft.quorum.VoteResult;
-import dev.pharos.raft.quorum.VoteTally;
+import dev.pharos.raft.quorum.Quorum.VoteResult;
+import dev.pharos.raft.quorum.Quorum.VoteTally;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,8 @@
 package dev.pharos.raft.core;
 
 import dev.pharos.raft.check.Invariant;
+import dev.pharos.raft.core.RaftCore.ProposalOutcome;
+import dev.pharos.raft.core.RaftCore.RejectionReason;
 import dev.pharos.raft.core.Ready.DiskReadRequest;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryId;
@@ -10,6 +12,7 @@ import dev.pharos.raft.model.Proposal;
 import dev.pharos.raft.model.RaftEvent.ImpossibleMessage;
 import dev.pharos.raft.model.RaftEvent.LeaderStalled;
 import dev.pharos.raft.model.RaftEvent.QuorumLost;
+import dev.pharos.raft.model.RaftEvent.TransferAbandoned;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Append;
 import dev.pharos.raft.model.RaftMessage.AppendAccepted;
@@ -19,6 +22,7 @@ import dev.pharos.raft.model.RaftMessage.Heartbeat;
 import dev.pharos.raft.model.RaftMessage.HeartbeatAnswer;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.model.RaftMessage.ReadIndexRequest;
+import dev.pharos.raft.model.RaftMessage.TimeoutNow;
 import dev.pharos.raft.model.RaftMessage.TransferLeader;
 import dev.pharos.raft.model.RoleName;
 import java.util.List;
@@ -333,5 +337,69 @@ final class Leader extends RaftRole {
             reads.confirm(board.roundAnsweredByQuorum(reads.rounds().round()));
         }
         replicator.flush();
+    }
+
+    /**
+     * A leadership transfer to a chosen member (thesis 3.10). Meanwhile the leader accepts no proposals, so that the target
+     * can catch up. The transfer is abandoned if it takes longer than an election timeout.
+     */
+    private static final class LeaderTransferState {
+        private final CoreState state;
+        /** 0 if no transfer is in progress. */
+        private long target;
+        /** The target of the latest transfer, in progress or not; 0 before the first one. */
+        private long lastTarget;
+
+        private boolean told;
+
+        LeaderTransferState(CoreState state) {
+            this.state = state;
+        }
+
+        boolean isUnderWay() {
+            return target != 0;
+        }
+
+        long target() {
+            return target;
+        }
+
+        long lastTarget() {
+            return lastTarget;
+        }
+
+        /** Starts a transfer and restarts the election timeout. Returns false if this transfer is already in progress. */
+        boolean begin(long member) {
+            if (member == target) {
+                return false;
+            }
+            abandon();
+            target = member;
+            lastTarget = member;
+            told = false;
+            state.clock.heardLeader();
+            return true;
+        }
+
+        /** Tells the target to campaign as soon as it has the whole log. */
+        void onMatch(long member, long match) {
+            if (member == target && !told && match == state.log.lastIndex()) {
+                told = true;
+                state.outbox.send(new TimeoutNow(state.envelopeTo(target)));
+            }
+        }
+
+        void onMembershipChanged() {
+            if (isUnderWay() && !state.membership().isVoter(target)) {
+                abandon();
+            }
+        }
+
+        void abandon() {
+            if (isUnderWay()) {
+                state.outbox.addEvent(new TransferAbandoned(target));
+                target = 0;
+            }
+        }
     }
 }

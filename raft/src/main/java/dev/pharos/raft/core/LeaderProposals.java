@@ -2,6 +2,8 @@ package dev.pharos.raft.core;
 
 import dev.pharos.raft.codec.MalformedRecordException;
 import dev.pharos.raft.codec.MembershipChangeCodec;
+import dev.pharos.raft.core.RaftCore.ProposalOutcome;
+import dev.pharos.raft.core.RaftCore.RejectionReason;
 import dev.pharos.raft.log.RaftLog;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryType;

@@ -2,6 +2,7 @@ package dev.pharos.raft.core;
 
 import dev.pharos.raft.check.Invariant;
 import dev.pharos.raft.model.RaftOptions;
+import java.util.ArrayDeque;
 import java.util.OptionalLong;
 
 /**
@@ -283,5 +284,55 @@ public final class Progress {
         mode = newMode;
         awaitingAnswer = false;
         inflight.clear();
+    }
+
+    /** The appends that were sent to one member and not answered yet, limited by number and bytes. */
+    static final class InflightWindow {
+        private record Sent(long lastIndex, long bytes) {}
+
+        private final int maxMessages;
+        private final long maxBytes;
+        private final ArrayDeque<Sent> sent = new ArrayDeque<>();
+        private long bytesUnderWay;
+
+        InflightWindow(int maxMessages, long maxBytes) {
+            this.maxMessages = maxMessages;
+            this.maxBytes = maxBytes;
+        }
+
+        boolean isFull() {
+            return sent.size() >= maxMessages || bytesUnderWay >= maxBytes;
+        }
+
+        int size() {
+            return sent.size();
+        }
+
+        void add(long lastIndex, long bytes) {
+            sent.addLast(new Sent(lastIndex, bytes));
+            bytesUnderWay += bytes;
+        }
+
+        /** Removes the appends that the member has confirmed by accepting everything up to {@code index}. */
+        void freeThrough(long index) {
+            while (!sent.isEmpty() && sent.getFirst().lastIndex() <= index) {
+                bytesUnderWay -= sent.removeFirst().bytes();
+            }
+        }
+
+        void clear() {
+            sent.clear();
+            bytesUnderWay = 0;
+        }
+    }
+
+    /** How a leader sends entries to one member. */
+    public enum ProgressMode {
+        /** The leader doesn't know where the logs agree. It sends one append at a time until one is accepted. */
+        PROBE,
+        /** The logs agree. The leader sends appends without waiting for the responses. */
+        REPLICATE,
+        /** A snapshot is being sent, and nothing else. */
+        SNAPSHOT
     }
 }

@@ -1,8 +1,11 @@
 package dev.pharos.raft.core;
 
 import dev.pharos.raft.check.Invariant;
+import dev.pharos.raft.core.Ready.Write;
+import dev.pharos.raft.log.PersistenceTracker;
 import dev.pharos.raft.log.RaftLog;
 import dev.pharos.raft.model.Entry;
+import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Envelope;
 import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Membership;
@@ -12,11 +15,21 @@ import dev.pharos.raft.model.RaftEvent.ImpossibleMessage;
 import dev.pharos.raft.model.RaftEvent.MembershipTaken;
 import dev.pharos.raft.model.RaftEvent.RoleTaken;
 import dev.pharos.raft.model.RaftMessage;
+import dev.pharos.raft.model.RaftMessage.Append;
+import dev.pharos.raft.model.RaftMessage.AppendAccepted;
+import dev.pharos.raft.model.RaftMessage.Forward;
+import dev.pharos.raft.model.RaftMessage.Heartbeat;
+import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
+import dev.pharos.raft.model.RaftMessage.ReadIndexRequest;
+import dev.pharos.raft.model.RaftMessage.VoteAnswer;
+import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
+import dev.pharos.raft.model.RaftMessage.VoteRequest;
 import dev.pharos.raft.model.RaftOptions;
 import dev.pharos.raft.model.RaftOptions.PreVote;
 import dev.pharos.raft.model.ReadMode;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.model.Snapshot;
+import dev.pharos.raft.model.VoteKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -292,5 +305,169 @@ public final class RaftCore {
     /** Returns the log, for reading only. */
     public RaftLog log() {
         return state.log;
+    }
+
+    /**
+     * The rules for terms that apply in every role (Raft 5.1), including those of pre-vote and of the quorum check (thesis
+     * 4.2.3, 9.6).
+     */
+    private static final class TermFilter {
+        /** Far higher than elections can reach, with room for as many more. */
+        private static final long HIGHEST_TERM = Long.MAX_VALUE / 2;
+
+        private final CoreState state;
+
+        TermFilter(CoreState state) {
+            this.state = state;
+        }
+
+        /** How a message is processed. */
+        enum Decision {
+            /** The role handles it. */
+            IN,
+            /** The member first becomes a follower in the term of the message. */
+            IN_NEWER_TERM,
+            /** The message is dropped. */
+            NONE
+        }
+
+        Decision judge(RaftMessage message, long leader) {
+            if (message.term() < 0 || message.term() > HIGHEST_TERM) {
+                return impossible(message);
+            }
+            boolean outsideTerms = message instanceof Forward || message instanceof ReadIndexRequest;
+            if (outsideTerms || message.term() == 0) {
+                return outsideTerms && message.term() == 0 ? Decision.IN : impossible(message);
+            }
+            if (message instanceof VoteRequest request && request.kind() != VoteKind.TRANSFER && state.isBoundByLease()) {
+                return Decision.NONE;
+            }
+            long term = state.vote.term();
+            if (message.term() == term) {
+                return Decision.IN;
+            }
+            if (message.term() < term) {
+                answerStale(message);
+                return Decision.NONE;
+            }
+            return decideOnNewerTerm(message, leader);
+        }
+
+        private Decision decideOnNewerTerm(RaftMessage message, long leader) {
+            if (message instanceof VoteRequest request) {
+                // A member that hears from a leader ignores other candidates. Otherwise a member that was removed or
+                // partitioned could disturb the group for ever.
+                if (request.kind() != VoteKind.TRANSFER && hasActiveLeader(leader)) {
+                    return Decision.NONE;
+                }
+                return request.kind() == VoteKind.PRE_VOTE ? Decision.IN : Decision.IN_NEWER_TERM;
+            }
+            boolean promise = message instanceof VoteAnswer answer
+                    && answer.kind() == VoteKind.PRE_VOTE
+                    && answer.verdict() == Verdict.GRANTED;
+            return promise ? Decision.IN : Decision.IN_NEWER_TERM;
+        }
+
+        private boolean hasActiveLeader(long leader) {
+            return leader != 0 && !state.clock.isElectionTimeoutOver();
+        }
+
+        /**
+         * Tells a sender with an older term about the newer one. With pre-vote, it wouldn't learn it from a campaign of
+         * this member, and would be stuck.
+         */
+        private void answerStale(RaftMessage message) {
+            if (message instanceof Append || message instanceof Heartbeat) {
+                state.outbox.send(new AppendAccepted(state.envelopeTo(message.from()), 0));
+            } else if (message instanceof VoteRequest request && request.kind() == VoteKind.PRE_VOTE) {
+                state.outbox.send(new VoteAnswer(state.envelopeTo(message.from()), VoteKind.PRE_VOTE, Verdict.REFUSED));
+            }
+        }
+
+        private Decision impossible(RaftMessage message) {
+            state.outbox.addEvent(new ImpossibleMessage(message));
+            return Decision.NONE;
+        }
+
+        /** Returns the leader that the member follows after it has adopted the newer term of this message, or 0. */
+        static long leaderBy(RaftMessage message) {
+            boolean fromLeader =
+                    message instanceof Append || message instanceof Heartbeat || message instanceof InstallSnapshot;
+            return fromLeader ? message.from() : 0;
+        }
+    }
+
+    /**
+     * Builds the next {@link Ready}. Everything that isn't on disk yet becomes a write. Each message is sent immediately or
+     * after that write, depending on what it promises.
+     */
+    private static final class ReadyBuilder {
+        private final CoreState state;
+        private final RaftLog log;
+
+        ReadyBuilder(CoreState state) {
+            this.state = state;
+            this.log = state.log;
+        }
+
+        Ready next() {
+            Optional<Snapshot> install = log.takeInstall();
+            List<Entry> entries = log.unwritten();
+            HardState hardState = state.vote.hardState(log.committed());
+            boolean binds = hardState.hasNewTermOrVote(log.persistence().handedOutState());
+            boolean writes = binds || install.isPresent() || !entries.isEmpty();
+
+            List<RaftMessage> now = new ArrayList<>();
+            List<RaftMessage> after = new ArrayList<>();
+            boolean diskIsBehind = writes || !log.persistence().isClean();
+            boolean termIsNew = binds || !state.isBallotPersisted();
+            for (RaftMessage message : state.outbox.takeMessages()) {
+                boolean waits = diskIsBehind && Outbox.needsDisk(message, termIsNew);
+                (waits ? after : now).add(message);
+            }
+            Optional<Write> write = writes || !after.isEmpty()
+                    ? Optional.of(handOut(hardState, entries, install, after))
+                    : Optional.empty();
+            Optional<Snapshot> restore = log.takeRestore();
+            List<Entry> committed = log.takeCommitted(state.options.flow().maxApplyingBytes());
+            Outbox outbox = state.outbox;
+            return new Ready(write, now, restore, committed, outbox.takeReads(), outbox.takeRecalls(), outbox.takeEvents());
+        }
+
+        private Write handOut(
+                HardState hardState, List<Entry> entries, Optional<Snapshot> install, List<RaftMessage> after) {
+            PersistenceTracker ledger = log.persistence();
+            boolean changed = !hardState.equals(ledger.handedOutState());
+            long number = ledger.handOut(hardState, log.lastIndex());
+            return new Write(number, changed ? Optional.of(hardState) : Optional.empty(), entries, install, after);
+        }
+    }
+
+    /** What happened to a proposal when it was made. */
+    public sealed interface ProposalOutcome {
+        /** The proposal was appended to the log of this member, which is the leader. It isn't committed yet. */
+        record Appended(EntryId id) implements ProposalOutcome {}
+
+        /** The proposal was forwarded to the leader. It may get lost on the way. */
+        record Forwarded(long leader) implements ProposalOutcome {}
+
+        /** The proposal was rejected and has no effect. */
+        record Refused(RejectionReason reason) implements ProposalOutcome {}
+    }
+
+    /** Why a proposal or a read was rejected. It had no effect, and a later attempt may succeed. */
+    public enum RejectionReason {
+        /** This member knows no leader. */
+        NO_LEADER,
+        /** The leader is transferring its leadership. */
+        TRANSFERRING,
+        /** The leader is about to leave the group. */
+        LEAVING,
+        /** There are too many uncommitted proposals or waiting reads. */
+        OVERLOADED,
+        /** Another membership change isn't applied yet, or the group is in a joint configuration. */
+        CHANGE_PENDING,
+        /** The membership change isn't possible with the current membership. */
+        CHANGE_IMPOSSIBLE
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.raft.core;
 
+import dev.pharos.raft.core.RaftCore.ProposalOutcome;
+import dev.pharos.raft.core.RaftCore.RejectionReason;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Envelope;
 import dev.pharos.raft.model.Payload;
@@ -25,7 +27,7 @@ import java.util.Optional;
 
 /**
  * The behaviour of a member in one role. Each method returns the role that the member has afterwards, which is usually
- * the same one. {@link TermFilter} has checked the messages before: their term is the member's own, or their kind is
+ * the same one. {@code TermFilter} has checked the messages before: their term is the member's own, or their kind is
  * exempt from that rule. A role ignores the inputs whose methods it doesn't override.
  */
 abstract sealed class RaftRole implements RaftMessage.Handler<RaftRole> permits Follower, Candidate, Leader {

@@ -1,5 +1,6 @@
 package dev.pharos.raft.core;
 
+import dev.pharos.raft.core.Progress.ProgressMode;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.RoleName;

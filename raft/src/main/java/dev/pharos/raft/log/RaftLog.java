@@ -7,8 +7,10 @@ import dev.pharos.raft.model.EntrySpan;
 import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Snapshot;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -330,5 +332,250 @@ public final class RaftLog {
 
     private static Snapshot withoutData(Snapshot full) {
         return new Snapshot(full.at(), full.membership(), Payload.EMPTY);
+    }
+
+    /**
+     * The terms of the positions up to the base, whose entries are no longer in memory. It goes back as far as the log on
+     * disk, which still has the entries after the first position.
+     */
+    static final class TermHistory {
+        /** Maps the first index of each run of equal terms to the term. */
+        private final TreeMap<Long, Long> terms = new TreeMap<>();
+        /** Invariant: {@code first <= last}, and the terms of both are known. */
+        private long first;
+
+        private long last;
+
+        TermHistory(EntryId base) {
+            restartAt(base);
+        }
+
+        /** Forgets everything before this position. */
+        void restartAt(EntryId base) {
+            terms.clear();
+            terms.put(base.index(), base.term());
+            first = base.index();
+            last = base.index();
+        }
+
+        EntryId base() {
+            return new EntryId(termAt(last), last);
+        }
+
+        long first() {
+            return first;
+        }
+
+        /** Moves the base forward by one position. */
+        void add(EntryId next) {
+            Invariant.check(next.index() == last + 1, "positions follow each other", next.index(), last);
+            if (next.term() != termAt(last)) {
+                terms.put(next.index(), next.term());
+            }
+            last = next.index();
+        }
+
+        /** Forgets the positions before this one, except the base. */
+        void startAt(long position) {
+            first = Math.max(first, Math.min(position, last));
+            terms.headMap(terms.floorKey(first), false).clear();
+        }
+
+        long termAt(long index) {
+            return index < first || index > last
+                    ? RaftLog.UNKNOWN_TERM
+                    : terms.floorEntry(index).getValue();
+        }
+
+        /**
+         * Returns the entries that can be read from disk after this known position before the base, up to the next change
+         * of term.
+         */
+        EntrySpan behind(EntryId position) {
+            long next = position.index() + 1;
+            Long otherTerm = terms.higherKey(next);
+            return new EntrySpan(position, termAt(next), otherTerm == null ? last : otherTerm - 1);
+        }
+    }
+
+    /**
+     * A ring buffer of consecutive entries after a base index. Entries are appended at the end, removed from both ends, and
+     * read by index, each in constant time.
+     */
+    static final class EntryWindow {
+        private static final int INITIAL_CAPACITY = 64;
+
+        private @Nullable Entry[] ring = new @Nullable Entry[INITIAL_CAPACITY];
+        /** The position of the entry {@code base + 1} in the ring. */
+        private int head;
+
+        private int size;
+        /** The index before the first entry in the buffer. */
+        private long base;
+
+        private long bytes;
+
+        EntryWindow(long base) {
+            this.base = base;
+        }
+
+        /** Returns the size of all entries. */
+        long bytes() {
+            return bytes;
+        }
+
+        long base() {
+            return base;
+        }
+
+        long last() {
+            return base + size;
+        }
+
+        Entry get(long index) {
+            Invariant.check(index > base && index <= last(), "entry is held", index, base);
+            Entry entry = ring[slot(index - base - 1)];
+            if (entry == null) {
+                throw new IllegalStateException("hole at " + index);
+            }
+            return entry;
+        }
+
+        void append(Entry entry) {
+            Invariant.check(entry.index() == last() + 1, "entries follow each other", entry.index(), last());
+            if (size == ring.length) {
+                grow();
+            }
+            ring[slot(size)] = entry;
+            bytes += entry.sizeBytes();
+            size++;
+        }
+
+        void cutFrom(long index) {
+            Invariant.check(index > base, "the cut lies behind the base", index, base);
+            while (last() >= index) {
+                bytes -= get(last()).sizeBytes();
+                size--;
+                ring[slot(size)] = null;
+            }
+        }
+
+        void dropThrough(long index) {
+            Invariant.check(index <= last(), "only entries held are dropped", index, last());
+            while (base < index) {
+                bytes -= get(base + 1).sizeBytes();
+                ring[head] = null;
+                head = (head + 1) & (ring.length - 1);
+                size--;
+                base++;
+            }
+        }
+
+        void reset(long newBase) {
+            ring = new @Nullable Entry[INITIAL_CAPACITY];
+            head = 0;
+            size = 0;
+            base = newBase;
+            bytes = 0;
+        }
+
+        /**
+         * Returns the entries from {@code first} to {@code last}, or fewer if they exceed {@code maxBytes}, but at least
+         * one.
+         */
+        List<Entry> slice(long first, long last, long maxBytes) {
+            if (first > last) {
+                return List.of();
+            }
+            List<Entry> slice = new ArrayList<>((int) Math.min(last - first + 1, 256));
+            long sliceBytes = 0;
+            for (long index = first; index <= last; index++) {
+                Entry entry = get(index);
+                sliceBytes += entry.sizeBytes();
+                if (sliceBytes > maxBytes && !slice.isEmpty()) {
+                    break;
+                }
+                slice.add(entry);
+            }
+            return slice;
+        }
+
+        private int slot(long offset) {
+            return (int) (head + offset) & (ring.length - 1);
+        }
+
+        private void grow() {
+            @Nullable Entry[] larger = new @Nullable Entry[ring.length * 2];
+            for (int i = 0; i < size; i++) {
+                larger[i] = ring[slot(i)];
+            }
+            ring = larger;
+            head = 0;
+        }
+    }
+
+    /** Tracks which entries were handed to the state machine and which of them it has applied. */
+    static final class ApplyCursor {
+        private long handedOut;
+        /** Invariant: at most {@code handedOut}. */
+        private long applied;
+
+        private long bytesUnderWay;
+        /** The size of all entries that are committed but not applied, handed out or not. */
+        private long bytesWaiting;
+
+        ApplyCursor(long applied) {
+            this.handedOut = applied;
+            this.applied = applied;
+        }
+
+        long handedOut() {
+            return handedOut;
+        }
+
+        long applied() {
+            return applied;
+        }
+
+        long bytesUnderWay() {
+            return bytesUnderWay;
+        }
+
+        long bytesWaiting() {
+            return bytesWaiting;
+        }
+
+        void committed(long bytes) {
+            bytesWaiting += bytes;
+        }
+
+        /** Called when a snapshot replaces all entries that were waiting. */
+        void forgetWaiting() {
+            bytesWaiting = 0;
+        }
+
+        void handOut(long index, long bytes) {
+            Invariant.check(index >= handedOut, "entries are applied in order", index, handedOut);
+            handedOut = index;
+            bytesUnderWay += bytes;
+        }
+
+        void applied(long index, long bytes) {
+            Invariant.check(index >= applied, "the applied index does not go back", index, applied);
+            Invariant.check(index <= handedOut, "only what was handed out is applied", index, handedOut);
+            applied = index;
+            bytesUnderWay -= bytes;
+            bytesWaiting -= bytes;
+        }
+
+        /**
+         * A restored snapshot includes everything that was handed out before it. Nothing is handed out while it is
+         * restored.
+         */
+        void restored(long index) {
+            Invariant.check(index >= applied, "a restored snapshot does not take anything back", index, applied);
+            applied = index;
+            bytesUnderWay = 0;
+        }
     }
 }

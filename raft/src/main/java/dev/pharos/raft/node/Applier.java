@@ -7,6 +7,7 @@ import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.Snapshot;
+import dev.pharos.raft.node.ActorPool.MailboxActor;
 import dev.pharos.raft.quorum.MembershipChanger;
 import dev.pharos.raft.statemachine.RaftObserver;
 import dev.pharos.raft.statemachine.StateMachine;

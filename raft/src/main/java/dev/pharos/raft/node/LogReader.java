@@ -2,6 +2,7 @@ package dev.pharos.raft.node;
 
 import dev.pharos.raft.core.Ready.DiskReadRequest;
 import dev.pharos.raft.model.Entry;
+import dev.pharos.raft.node.ActorPool.MailboxActor;
 import dev.pharos.raft.storage.WalEntryReader;
 import java.util.List;
 

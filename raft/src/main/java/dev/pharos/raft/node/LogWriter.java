@@ -1,6 +1,7 @@
 package dev.pharos.raft.node;
 
 import dev.pharos.raft.core.Ready.Write;
+import dev.pharos.raft.node.ActorPool.MailboxActor;
 import dev.pharos.raft.statemachine.RaftObserver;
 import dev.pharos.raft.storage.SnapshotMarker;
 import dev.pharos.raft.storage.WalWrite;

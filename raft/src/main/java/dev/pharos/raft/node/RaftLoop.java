@@ -1,12 +1,12 @@
 package dev.pharos.raft.node;
 
-import dev.pharos.raft.core.ProposalOutcome;
-import dev.pharos.raft.core.ProposalOutcome.Appended;
-import dev.pharos.raft.core.ProposalOutcome.Refused;
 import dev.pharos.raft.core.RaftCore;
+import dev.pharos.raft.core.RaftCore.ProposalOutcome;
+import dev.pharos.raft.core.RaftCore.ProposalOutcome.Appended;
+import dev.pharos.raft.core.RaftCore.ProposalOutcome.Refused;
+import dev.pharos.raft.core.RaftCore.RejectionReason;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.raft.core.Ready;
-import dev.pharos.raft.core.RejectionReason;
 import dev.pharos.raft.error.MembershipChangeRejectedException;
 import dev.pharos.raft.error.NodeStoppedException;
 import dev.pharos.raft.error.NotLeaderException;
@@ -24,6 +24,7 @@ import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.model.Snapshot;
+import dev.pharos.raft.node.ActorPool.MailboxActor;
 import dev.pharos.raft.statemachine.AppendListener;
 import dev.pharos.raft.statemachine.RaftObserver;
 import dev.pharos.raft.transport.Transport;

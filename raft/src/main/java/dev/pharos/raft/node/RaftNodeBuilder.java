@@ -1,5 +1,9 @@
 package dev.pharos.raft.node;
 
+import dev.pharos.raft.codec.MembershipChangeCodec;
+import dev.pharos.raft.model.Entry;
+import dev.pharos.raft.model.EntryType;
+import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.RaftOptions;
 import dev.pharos.raft.statemachine.AppendListener;
@@ -8,8 +12,10 @@ import dev.pharos.raft.statemachine.StateMachine;
 import dev.pharos.raft.storage.LogIdentity;
 import dev.pharos.raft.storage.MemberStorage;
 import dev.pharos.raft.storage.RecoveredLog;
+import dev.pharos.raft.storage.WalWrite;
 import dev.pharos.raft.transport.Transport;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -155,5 +161,44 @@ public final class RaftNodeBuilder<R> {
 
     NodeComponents<R> assemble(Executor borrowed, Consumer<Throwable> onFailure) {
         return new NodeComponents<>(this, openLog(), borrowed, onFailure);
+    }
+
+    /**
+     * Creates the first entries of a new group: one membership change for each founding member. They are the same on all
+     * founding members, have term 1 and are committed from the start. A member that joins later receives these entries, or
+     * a snapshot, from the leader.
+     */
+    private static final class GroupBootstrap {
+        private static final long FIRST_TERM = 1;
+
+        private GroupBootstrap() {}
+
+        /** Adds the founding entries to a log that doesn't have all of them, because it is new or was torn by a crash. */
+        static RecoveredLog foundIn(RecoveredLog log, List<MembershipChange> founders) {
+            if (founders.isEmpty() || isFounded(log)) {
+                return log;
+            }
+            List<Entry> entries = new ArrayList<>();
+            for (MembershipChange founder : founders) {
+                entries.add(new Entry(
+                        EntryType.CHANGE,
+                        FIRST_TERM,
+                        entries.size() + 1L,
+                        MembershipChangeCodec.encode(EntryType.CHANGE, founder)));
+            }
+            HardState committed = new HardState(FIRST_TERM, 0, entries.size());
+            log.log().persist(List.of(WalWrite.of(committed, entries)));
+            log.log().handOver();
+            return new RecoveredLog(log.identity(), log.snapshot(), committed, entries, log.log());
+        }
+
+        /**
+         * The founding entries are one write that ends with its commit index. Before it is complete, the member has sent no
+         * messages.
+         */
+        private static boolean isFounded(RecoveredLog log) {
+            HardState state = log.hardState();
+            return state.commit() > 0 || state.vote() != 0 || state.term() > FIRST_TERM;
+        }
     }
 }

@@ -1,6 +1,10 @@
 package dev.pharos.raft.quorum;
 
+import dev.pharos.raft.model.MemberSet;
 import dev.pharos.raft.model.Membership;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -33,5 +37,83 @@ public final class Quorum {
         }
         boolean lost = first == VoteResult.LOST || second == VoteResult.LOST;
         return lost ? VoteResult.LOST : VoteResult.PENDING;
+    }
+
+    /** One set of voters, of which more than half must agree. */
+    static final class Majority {
+        private final MemberSet voters;
+
+        Majority(MemberSet voters) {
+            this.voters = voters;
+        }
+
+        /**
+         * Returns the largest value that more than half of the voters have reached. An empty set has reached every value,
+         * so that it never holds back the other half of a joint configuration.
+         */
+        long reached(LongUnaryOperator valueOf) {
+            int size = voters.size();
+            if (size == 0) {
+                return Long.MAX_VALUE;
+            }
+            long[] values = new long[size];
+            for (int i = 0; i < size; i++) {
+                values[i] = valueOf.applyAsLong(voters.get(i));
+            }
+            Arrays.sort(values);
+            return values[size - (size / 2 + 1)];
+        }
+
+        VoteResult result(VoteTally tally) {
+            int size = voters.size();
+            if (size == 0) {
+                return VoteResult.WON;
+            }
+            int granted = 0;
+            int refused = 0;
+            for (int i = 0; i < size; i++) {
+                switch (tally.ballotOf(voters.get(i))) {
+                    case GRANTED -> granted++;
+                    case REFUSED -> refused++;
+                    case MISSING -> {}
+                }
+            }
+            int needed = size / 2 + 1;
+            if (granted >= needed) {
+                return VoteResult.WON;
+            }
+            return size - refused >= needed ? VoteResult.PENDING : VoteResult.LOST;
+        }
+    }
+
+    /** The state of an election. */
+    public enum VoteResult {
+        PENDING,
+        WON,
+        /** So many voters have refused that the others can't form a majority. */
+        LOST
+    }
+
+    /** The responses that a candidate has received so far. Only the first response of a voter counts. Not thread-safe. */
+    public static final class VoteTally {
+        enum Ballot {
+            GRANTED,
+            REFUSED,
+            MISSING
+        }
+
+        private final Map<Long, Ballot> ballots = new HashMap<>();
+
+        public void grant(long voter) {
+            ballots.putIfAbsent(voter, Ballot.GRANTED);
+        }
+
+        public void refuse(long voter) {
+            ballots.putIfAbsent(voter, Ballot.REFUSED);
+        }
+
+        Ballot ballotOf(long voter) {
+            return ballots.getOrDefault(voter, Ballot.MISSING);
+        }
     }
 }

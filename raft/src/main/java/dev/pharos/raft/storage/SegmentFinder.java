@@ -1,5 +1,6 @@
 package dev.pharos.raft.storage;
 
+import dev.pharos.raft.storage.WriteAheadLog.WalDirectory;
 import dev.pharos.raft.storage.disk.Disk;
 import dev.pharos.raft.storage.disk.StorageException;
 import java.util.Comparator;

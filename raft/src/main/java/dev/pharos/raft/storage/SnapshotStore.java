@@ -1,7 +1,9 @@
 package dev.pharos.raft.storage;
 
 import dev.pharos.raft.codec.MalformedRecordException;
+import dev.pharos.raft.codec.ProtoReader;
 import dev.pharos.raft.codec.ProtoWriter;
+import dev.pharos.raft.codec.SnapshotCodec;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Snapshot;
@@ -13,6 +15,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 
 /**
  * Stores each snapshot in a file. To keep it consistent with the log, save a snapshot before you write its marker, and
@@ -123,6 +126,73 @@ public final class SnapshotStore {
                 throw StorageException.at(name, count, "the file ends before its size");
             }
             return Payload.wrap(bytes);
+        }
+    }
+
+    /** The file names of snapshots. They begin with the term and the index, so that they sort by age. */
+    private static final class SnapshotName {
+        private static final String SUFFIX = ".snap";
+        private static final int DIGITS = 16;
+        private static final int LENGTH = DIGITS + 1 + DIGITS + SUFFIX.length();
+
+        private SnapshotName() {}
+
+        static String of(EntryId at) {
+            return String.format("%016x-%016x%s", at.term(), at.index(), SUFFIX);
+        }
+
+        /** Returns the position of the snapshot, or empty if the name isn't that of a snapshot. */
+        static Optional<EntryId> parse(String name) {
+            if (name.length() != LENGTH || name.charAt(DIGITS) != '-' || !name.endsWith(SUFFIX)) {
+                return Optional.empty();
+            }
+            try {
+                return Optional.of(new EntryId(
+                        Long.parseUnsignedLong(name, 0, DIGITS, 16),
+                        Long.parseUnsignedLong(name, DIGITS + 1, DIGITS + 1 + DIGITS, 16)));
+            } catch (NumberFormatException e) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    /** Encodes and decodes snapshot files: {@code snappb.snapshot}, which contains an encoded snapshot and its checksum. */
+    private static final class SnapshotFileCodec {
+        private static final int CRC = 1;
+        private static final int DATA = 2;
+
+        private SnapshotFileCodec() {}
+
+        static ProtoWriter encode(Snapshot snapshot) {
+            ProtoWriter data = new ProtoWriter(snapshot.data().size() + 128);
+            SnapshotCodec.write(snapshot, data);
+            ProtoWriter file = new ProtoWriter(data.size() + 32);
+            file.uint64(CRC, checksum(data.array(), 0, data.size()));
+            file.message(DATA, data);
+            return file;
+        }
+
+        static Snapshot decode(Payload content) {
+            ProtoReader in = new ProtoReader(content);
+            long crc = 0;
+            ProtoReader data = new ProtoReader(Payload.EMPTY);
+            while (in.next()) {
+                switch (in.field()) {
+                    case CRC -> crc = in.uint64();
+                    case DATA -> data = in.message();
+                    default -> in.skip();
+                }
+            }
+            if (checksum(content.array(), data.position(), data.remaining()) != crc) {
+                throw new MalformedRecordException("the checksum of the snapshot does not match");
+            }
+            return SnapshotCodec.read(data);
+        }
+
+        private static long checksum(byte[] bytes, int from, int length) {
+            CRC32C crc = new CRC32C();
+            crc.update(bytes, from, length);
+            return crc.getValue();
         }
     }
 }

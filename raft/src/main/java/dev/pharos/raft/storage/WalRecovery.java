@@ -1,13 +1,22 @@
 package dev.pharos.raft.storage;
 
+import dev.pharos.raft.codec.MalformedRecordException;
+import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Snapshot;
+import dev.pharos.raft.storage.WalScanner.RecordVisitor;
+import dev.pharos.raft.storage.WalScanner.ScanEnd;
+import dev.pharos.raft.storage.WriteAheadLog.WalDirectory;
+import dev.pharos.raft.storage.WriteAheadLog.WalEnd;
 import dev.pharos.raft.storage.disk.Disk;
 import dev.pharos.raft.storage.disk.DiskFile;
 import dev.pharos.raft.storage.disk.StorageException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers an existing write-ahead log when a member starts.
@@ -139,5 +148,187 @@ public final class WalRecovery {
 
     private String newest() {
         return segments.get(segments.size() - 1).fileName();
+    }
+
+    /** A log that was only read: its newest usable snapshot, and the entries after it. */
+    public record LogContent(LogIdentity identity, Snapshot snapshot, HardState hardState, List<Entry> entries) {
+        public LogContent {
+            entries = List.copyOf(entries);
+        }
+
+        /** Returns the position of the last entry, or of the snapshot if there is none. */
+        public EntryId last() {
+            return entries.isEmpty()
+                    ? snapshot.at()
+                    : entries.get(entries.size() - 1).id();
+        }
+
+        /** Returns whether nothing was written between the two readings. */
+        public boolean endsLike(LogContent other) {
+            return last().equals(other.last()) && hardState().equals(other.hardState());
+        }
+    }
+
+    /** The first pass of the recovery: reads everything except the entries. */
+    private static final class WalSummary implements RecordVisitor {
+        private final SegmentChain chain;
+        private final List<EntryId> markers = new ArrayList<>();
+        private HardState hardState = HardState.INITIAL;
+        private long lastIndex;
+        private @Nullable LogIdentity identity;
+
+        WalSummary(List<SegmentName> segments) {
+            this.chain = new SegmentChain(segments);
+        }
+
+        @Override
+        public void segment(SegmentName segment) {
+            lastIndex = Math.max(lastIndex, segment.firstIndex() - 1);
+        }
+
+        @Override
+        public void identity(LogIdentity found) {
+            if (identity != null && !identity.equals(found)) {
+                throw new MalformedRecordException("the log of " + identity + " goes on as that of " + found);
+            }
+            identity = found;
+        }
+
+        /**
+         * The checksum doesn't cover the type of a record, and entries and hard states have similar encodings. If one was
+         * taken for the other, it has values that no member writes.
+         */
+        @Override
+        public void hardState(HardState found) {
+            if (found.term() < hardState.term()) {
+                throw new MalformedRecordException("after " + hardState + " comes " + found);
+            }
+            hardState = found;
+        }
+
+        @Override
+        public void entry(Entry entry) {
+            if (entry.index() <= 0 || entry.term() < 0) {
+                throw new MalformedRecordException("an entry at the impossible position " + entry.id());
+            }
+            if (entry.index() <= hardState.commit()) {
+                throw new MalformedRecordException(
+                        "entry " + entry.id() + " comes after " + hardState.commit() + " is committed");
+            }
+            if (isMistakenHardState(entry)) {
+                throw new MalformedRecordException(
+                        "entry " + entry.id() + " replaces an entry, but looks like a hard state whose type is damaged");
+            }
+            lastIndex = entry.index();
+        }
+
+        /**
+         * A hard state of term 1 or 2 also decodes as a membership change without data at its commit index. As an entry, it
+         * would replace the committed entry and truncate the log after it.
+         */
+        private boolean isMistakenHardState(Entry entry) {
+            return entry.changesMembership()
+                    && entry.data().isEmpty()
+                    && entry.type().number() >= hardState.term()
+                    && entry.index() <= lastIndex;
+        }
+
+        @Override
+        public void marker(SnapshotMarker marker, SegmentName segment) {
+            if (marker.at().index() < 0) {
+                throw new MalformedRecordException("a snapshot marker at the impossible position " + marker.at());
+            }
+            markers.add(marker.at());
+            lastIndex = Math.max(lastIndex, marker.at().index());
+            chain.marked(marker.at().index(), segment.sequence());
+        }
+
+        SegmentChain chain() {
+            return chain;
+        }
+
+        /** Returns the positions of all markers, in the order of the log. */
+        List<EntryId> markers() {
+            return markers;
+        }
+
+        HardState hardState() {
+            return hardState;
+        }
+
+        LogIdentity identity() {
+            if (identity == null) {
+                throw new IllegalStateException("no segment was read");
+            }
+            return identity;
+        }
+    }
+
+    /**
+     * The second pass of the recovery: collects the entries after the snapshot at {@code start}, with all replacements
+     * applied. An entry replaces the one with the same index and all later ones. A marker replaces the whole log if it
+     * comes before all entries of a segment whose name has the index after the marker. That is how the log records the
+     * installation of a snapshot from the leader. Any other marker only records that a snapshot was taken.
+     */
+    private static final class EntryCollector implements RecordVisitor {
+        private final EntryId start;
+        private final List<Entry> entries = new ArrayList<>();
+        /** The first index of the current segment. Empty after the first entry of the segment. */
+        private OptionalLong segmentStart = OptionalLong.empty();
+
+        EntryCollector(EntryId start) {
+            this.start = start;
+        }
+
+        @Override
+        public void segment(SegmentName segment) {
+            segmentStart = OptionalLong.of(segment.firstIndex());
+        }
+
+        @Override
+        public void entry(Entry entry) {
+            segmentStart = OptionalLong.empty();
+            if (entry.index() <= start.index()) {
+                entries.clear();
+                return;
+            }
+            if (entry.term() < start.term()) {
+                // A leftover from before a snapshot was installed, in a log that was written by etcd, which doesn't start a
+                // new segment for the snapshot.
+                return;
+            }
+            long place = entry.index() - start.index() - 1;
+            if (place > entries.size()) {
+                throw new MalformedRecordException("entry " + entry.id() + " leaves a gap behind "
+                        + (start.index() + entries.size()) + ", starting from the snapshot at " + start);
+            }
+            entries.subList((int) place, entries.size()).clear();
+            entries.add(entry);
+        }
+
+        @Override
+        public void marker(SnapshotMarker marker, SegmentName segment) {
+            EntryId at = marker.at();
+            if (at.equals(start)) {
+                if (segmentStart.isPresent() && segmentStart.getAsLong() == start.index() + 1) {
+                    entries.clear();
+                }
+            } else if (at.index() > start.index() && !holds(at)) {
+                throw new MalformedRecordException("the log goes on from a snapshot at " + at + " that cannot be used");
+            }
+        }
+
+        private boolean holds(EntryId at) {
+            long place = at.index() - start.index() - 1;
+            return place < entries.size() && entries.get((int) place).term() == at.term();
+        }
+
+        List<Entry> entries() {
+            return entries;
+        }
+
+        EntryId last() {
+            return entries.isEmpty() ? start : entries.get(entries.size() - 1).id();
+        }
     }
 }

@@ -3,6 +3,8 @@ package dev.pharos.raft.storage;
 import dev.pharos.raft.codec.EntryCodec;
 import dev.pharos.raft.codec.HardStateCodec;
 import dev.pharos.raft.codec.MalformedRecordException;
+import dev.pharos.raft.model.Entry;
+import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.storage.RecordReader.Seed;
 import dev.pharos.raft.storage.RecordReader.Step;
 import dev.pharos.raft.storage.disk.Disk;
@@ -94,6 +96,51 @@ final class WalScanner {
     private static void require(boolean holds, String reason) {
         if (!holds) {
             throw new MalformedRecordException(reason);
+        }
+    }
+
+    /** Receives the records of a log in order. It rejects a record by throwing {@link MalformedRecordException}. */
+    interface RecordVisitor {
+        default void identity(LogIdentity identity) {}
+
+        default void hardState(HardState hardState) {}
+
+        /** Called before the records of a segment. */
+        default void segment(SegmentName segment) {}
+
+        void entry(Entry entry);
+
+        void marker(SnapshotMarker marker, SegmentName segment);
+    }
+
+    /**
+     * The position after the last valid record of the newest segment, the checksum up to there, and the position up to
+     * which later records prove that the data was synced.
+     */
+    record ScanEnd(long offset, int crc, long provenSynced) {}
+
+    /**
+     * Determines up to which position a segment was certainly synced when it was written. A batch consists of entries and
+     * markers, followed by at most one hard state, and is synced before anything else is written. So a record after a hard
+     * state that follows an entry or marker proves that this entry or marker was synced. It doesn't prove that the hard
+     * state was synced, because one that only has a new commit index is written without a sync.
+     */
+    private static final class SyncedPrefix {
+        private long lastBinding;
+        private long batchEnd;
+        private long proven;
+
+        void record(RecordType type, long end) {
+            proven = Math.max(proven, batchEnd);
+            switch (type) {
+                case ENTRY, MARKER -> lastBinding = end;
+                case HARD_STATE -> batchEnd = lastBinding;
+                case CRC, METADATA -> {}
+            }
+        }
+
+        long end() {
+            return proven;
         }
     }
 }

@@ -4,11 +4,15 @@ import dev.pharos.raft.check.Invariant;
 import dev.pharos.raft.check.OwnerThread;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.HardState;
+import dev.pharos.raft.storage.WalOptions.SegmentRetention;
 import dev.pharos.raft.storage.disk.Disk;
 import dev.pharos.raft.storage.disk.DiskFile;
+import dev.pharos.raft.storage.disk.DiskLock;
 import dev.pharos.raft.storage.disk.StorageException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -296,4 +300,71 @@ public final class WriteAheadLog implements AutoCloseable {
             throw StorageException.of("the log in " + disk.location() + " is closed");
         }
     }
+
+    /** A locked directory for a log, with the options for creating segments in it. */
+    record WalDirectory(Disk disk, DiskLock lock, WalOptions options, Executor background) {
+        /** Returns whether this is the name of an unfinished segment, which may be deleted. */
+        public static boolean isUnfinished(String name) {
+            return name.endsWith(SegmentPreallocator.SUFFIX);
+        }
+    }
+
+    /** The segment to which the log currently appends. Not thread-safe. */
+    private static final class ActiveSegment {
+        private final DiskFile file;
+        private final long roomBytes;
+        private long offset;
+
+        /**
+         * Creates the segment and continues at the given offset.
+         *
+         * @param roomBytes the size at which the segment is full; the last batch may exceed it
+         */
+        ActiveSegment(DiskFile file, long roomBytes, long offset) {
+            this.file = file;
+            this.roomBytes = roomBytes;
+            this.offset = offset;
+        }
+
+        /**
+         * Turns an unfinished file into a segment and returns it with its new name. The head is durable before the file is
+         * renamed, and the name is durable before anything else is written.
+         */
+        ActiveSegment begin(ByteBuffer head, Disk disk, SegmentName name) {
+            append(head);
+            sync();
+            file.close();
+            disk.rename(file.name(), name.fileName());
+            disk.syncDirectory();
+            return new ActiveSegment(disk.open(name.fileName()), roomBytes, offset);
+        }
+
+        void append(ByteBuffer batch) {
+            int count = batch.remaining();
+            file.write(batch, offset);
+            offset += count;
+        }
+
+        void sync() {
+            file.sync();
+        }
+
+        boolean isFull() {
+            return offset >= roomBytes;
+        }
+
+        /** Truncates the file to its content, because only the newest segment may end with zeros. */
+        void finish() {
+            file.truncate(offset);
+            file.sync();
+            file.close();
+        }
+
+        void close() {
+            file.close();
+        }
+    }
+
+    /** The end of a log that was read, from which appending continues. */
+    record WalEnd(long offset, int crc, long lastIndex, HardState hardState) {}
 }

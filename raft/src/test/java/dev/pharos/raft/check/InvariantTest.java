@@ -3,6 +3,7 @@ package dev.pharos.raft.check;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.raft.check.Invariant.InvariantViolationException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 

@@ -2,6 +2,7 @@ package dev.pharos.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.raft.core.Replicator.CatchUpRateLimiter;
 import org.junit.jupiter.api.Test;
 
 /** Uses messages of 100 bytes, an election timeout of ten ticks, and 10,000 bytes that were committed before. */

@@ -1,6 +1,6 @@
 package dev.pharos.raft.core;
 
-import dev.pharos.raft.check.InvariantViolationException;
+import dev.pharos.raft.check.Invariant.InvariantViolationException;
 import dev.pharos.raft.core.CoreTestDriver.Start;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryId;

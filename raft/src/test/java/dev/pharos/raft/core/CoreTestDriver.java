@@ -1,6 +1,7 @@
 package dev.pharos.raft.core;
 
 import dev.pharos.raft.codec.MembershipChangeCodec;
+import dev.pharos.raft.core.RaftCore.ProposalOutcome;
 import dev.pharos.raft.core.Ready.Write;
 import dev.pharos.raft.log.RaftLog;
 import dev.pharos.raft.model.Entry;

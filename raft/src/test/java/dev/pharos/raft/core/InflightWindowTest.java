@@ -2,6 +2,7 @@ package dev.pharos.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.raft.core.Progress.InflightWindow;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;

@@ -4,6 +4,7 @@ import static dev.pharos.raft.core.CoreTestDriver.Start.EMPTY;
 import static dev.pharos.raft.core.CoreTestDriver.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.raft.core.RaftCore.RejectionReason;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.RaftMessage;

@@ -4,6 +4,8 @@ import static dev.pharos.raft.core.CoreTestDriver.Start.EMPTY;
 import static dev.pharos.raft.core.CoreTestDriver.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.raft.core.RaftCore.ProposalOutcome;
+import dev.pharos.raft.core.RaftCore.RejectionReason;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.EntryType;

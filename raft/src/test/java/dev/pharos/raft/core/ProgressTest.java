@@ -3,7 +3,8 @@ package dev.pharos.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.raft.check.InvariantViolationException;
+import dev.pharos.raft.check.Invariant.InvariantViolationException;
+import dev.pharos.raft.core.Progress.ProgressMode;
 import dev.pharos.raft.model.RaftOptions;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

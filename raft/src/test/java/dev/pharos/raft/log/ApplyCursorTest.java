@@ -3,7 +3,8 @@ package dev.pharos.raft.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.raft.check.InvariantViolationException;
+import dev.pharos.raft.check.Invariant.InvariantViolationException;
+import dev.pharos.raft.log.RaftLog.ApplyCursor;
 import org.junit.jupiter.api.Test;
 
 class ApplyCursorTest {

@@ -3,7 +3,8 @@ package dev.pharos.raft.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.raft.check.InvariantViolationException;
+import dev.pharos.raft.check.Invariant.InvariantViolationException;
+import dev.pharos.raft.log.RaftLog.EntryWindow;
 import dev.pharos.raft.model.Entry;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import static dev.pharos.raft.log.Logs.terms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.raft.check.InvariantViolationException;
+import dev.pharos.raft.check.Invariant.InvariantViolationException;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Payload;

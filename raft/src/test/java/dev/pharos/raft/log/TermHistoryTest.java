@@ -3,7 +3,8 @@ package dev.pharos.raft.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.raft.check.InvariantViolationException;
+import dev.pharos.raft.check.Invariant.InvariantViolationException;
+import dev.pharos.raft.log.RaftLog.TermHistory;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.EntrySpan;
 import org.junit.jupiter.api.Test;

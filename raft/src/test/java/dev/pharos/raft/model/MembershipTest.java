@@ -3,7 +3,7 @@ package dev.pharos.raft.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.raft.check.InvariantViolationException;
+import dev.pharos.raft.check.Invariant.InvariantViolationException;
 import dev.pharos.raft.model.Membership.LeaveMode;
 import dev.pharos.raft.model.MembershipChange.StepKind;
 import dev.pharos.raft.model.MembershipChange.Transition;

@@ -2,6 +2,7 @@ package dev.pharos.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.raft.node.ActorPool.MailboxActor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

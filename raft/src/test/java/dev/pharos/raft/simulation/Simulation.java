@@ -1,6 +1,6 @@
 package dev.pharos.raft.simulation;
 
-import dev.pharos.raft.check.InvariantViolationException;
+import dev.pharos.raft.check.Invariant.InvariantViolationException;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.simulation.disk.SimDisk;
 import dev.pharos.raft.simulation.disk.StorageWarnings;

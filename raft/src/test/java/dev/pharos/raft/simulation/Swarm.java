@@ -8,7 +8,7 @@ import dev.pharos.raft.model.RaftOptions.Timing;
 import dev.pharos.raft.model.ReadMode;
 import dev.pharos.raft.node.NodeOptions;
 import dev.pharos.raft.node.NodeOptions.SnapshotPolicy;
-import dev.pharos.raft.storage.SegmentRetention;
+import dev.pharos.raft.storage.WalOptions.SegmentRetention;
 import java.util.SplittableRandom;
 
 /**

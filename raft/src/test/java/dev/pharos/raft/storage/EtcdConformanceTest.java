@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.MemberSet;
+import dev.pharos.raft.storage.WriteAheadLog.WalDirectory;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.port.FreePort;

@@ -6,6 +6,7 @@ import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryType;
 import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Payload;
+import dev.pharos.raft.storage.WalOptions.SegmentRetention;
 import dev.pharos.raft.storage.disk.Disk;
 import dev.pharos.raft.storage.disk.DiskFile;
 import dev.pharos.raft.storage.disk.FileSystemDisk;

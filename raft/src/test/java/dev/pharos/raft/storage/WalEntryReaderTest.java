@@ -10,6 +10,7 @@ import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.simulation.disk.SimDisk;
+import dev.pharos.raft.storage.WriteAheadLog.WalDirectory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package dev.pharos.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.raft.check.InvariantViolationException;
+import dev.pharos.raft.check.Invariant.InvariantViolationException;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.EntryType;
@@ -11,6 +11,7 @@ import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.simulation.disk.SimDisk;
+import dev.pharos.raft.storage.WriteAheadLog.WalDirectory;
 import dev.pharos.raft.storage.disk.StorageException;
 import java.util.ArrayDeque;
 import java.util.Deque;

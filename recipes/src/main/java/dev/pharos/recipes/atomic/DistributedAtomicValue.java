@@ -6,21 +6,33 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.client.watch.WatchBatch;
+import dev.pharos.client.watch.WatchBatch.Origin;
+import dev.pharos.client.watch.WatchEvent;
+import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.WriteConflictException;
+import dev.pharos.recipes.atomic.OptimisticKey.ReadValue;
+import dev.pharos.recipes.internal.contention.FairTurn;
+import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.internal.retry.Timeouts;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.DurationText;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A value under one key that many programs read and change atomically.
@@ -244,5 +256,238 @@ public final class DistributedAtomicValue<T> {
     @Override
     public String toString() {
         return "DistributedAtomicValue[" + key.key() + "]";
+    }
+
+    /**
+     * Combines concurrent changes of one key by this program. Changes that arrive while a write is under way are applied
+     * together by the next write, so threads of one program don't conflict with each other. Thread-safe.
+     */
+    // The futures of the last callbacks in a chain are ignored.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private static final class UpdateBatcher {
+        private static final int MAX_PENDING = 100_000;
+
+        /** The sum of a full batch then stays below 2^61, as members require. */
+        private static final long MAX_ADDEND = 1L << 44;
+
+        private final OptimisticKey key;
+        private List<PendingUpdate> pending = new ArrayList<>();
+        private boolean writing;
+
+        UpdateBatcher(OptimisticKey key) {
+            this.key = key;
+        }
+
+        /** Completes with the new value. Fails with whatever the change throws; it changes nothing then. */
+        CompletableFuture<Optional<Bytes>> apply(UnaryOperator<Optional<Bytes>> transform) {
+            return add(0, transform);
+        }
+
+        /** Like {@link #apply}, for a change of a counter that adds this number and does nothing else. */
+        CompletableFuture<Optional<Bytes>> add(long addend, UnaryOperator<Optional<Bytes>> transform) {
+            PendingUpdate update = new PendingUpdate(transform, addend);
+            synchronized (this) {
+                if (pending.size() == MAX_PENDING) {
+                    throw new IllegalStateException(
+                            "too many pending changes of " + key.key() + "; the limit is " + MAX_PENDING);
+                }
+                pending.add(update);
+                if (writing) {
+                    return update.result;
+                }
+                writing = true;
+            }
+            writeNext();
+            return update.result;
+        }
+
+        private void writeNext() {
+            List<PendingUpdate> batch = takePending();
+            if (!batch.isEmpty()) {
+                OptimisticUpdate write = new OptimisticUpdate(key, value -> applyAll(batch, value));
+                long sum = batch.stream().allMatch(PendingUpdate::isAddition)
+                        ? batch.stream().mapToLong(update -> update.addend).sum()
+                        : 0;
+                (sum == 0 ? write.start() : write.add(sum)).whenComplete((ignored, failure) -> {
+                    // Starts the next batch first, because callbacks of this one may take long.
+                    writeNext();
+                    batch.forEach(update -> update.complete(failure));
+                });
+            }
+        }
+
+        private synchronized List<PendingUpdate> takePending() {
+            List<PendingUpdate> batch = pending;
+            batch.removeIf(update -> update.result.isDone());
+            pending = new ArrayList<>();
+            writing = !batch.isEmpty();
+            return batch;
+        }
+
+        private static Optional<Bytes> applyAll(List<PendingUpdate> batch, Optional<Bytes> value) {
+            Optional<Bytes> current = value;
+            for (PendingUpdate update : batch) {
+                current = update.apply(current);
+            }
+            return current;
+        }
+
+        /** One pending change and its result. Owned by its batch. */
+        private static final class PendingUpdate {
+            final CompletableFuture<Optional<Bytes>> result = new CompletableFuture<>();
+            private final UnaryOperator<Optional<Bytes>> transform;
+            private final long addend;
+            private Optional<Bytes> after = Optional.empty();
+            private @Nullable RuntimeException exception;
+
+            PendingUpdate(UnaryOperator<Optional<Bytes>> transform, long addend) {
+                this.transform = transform;
+                this.addend = addend;
+            }
+
+            boolean isAddition() {
+                return addend != 0 && addend <= MAX_ADDEND && addend >= -MAX_ADDEND;
+            }
+
+            /**
+             * Returns the new value. If the change throws, the value stays as it was for the other changes of the batch.
+             */
+            Optional<Bytes> apply(Optional<Bytes> before) {
+                try {
+                    after = transform.apply(before);
+                    exception = null;
+                    return after;
+                } catch (RuntimeException failure) {
+                    exception = failure;
+                    return before;
+                }
+            }
+
+            /** Completes the result with that of the last attempt, or with the failure of the whole batch. */
+            void complete(@Nullable Throwable failure) {
+                Throwable reason = failure == null ? exception : failure;
+                if (reason == null) {
+                    result.complete(after);
+                } else {
+                    result.completeExceptionally(reason);
+                }
+            }
+        }
+    }
+
+    /**
+     * Watch listener that reports the current value of one key and each later one.
+     *
+     * @param onEnd called with the reason if the servers end the watch
+     */
+    private record SingleKeyListener(Consumer<Optional<KeyValue>> listener, Consumer<CallFailedException> onEnd)
+            implements WatchListener {
+        @Override
+        public void onEvents(WatchBatch batch) {
+            if (batch.origin() == Origin.SNAPSHOT && batch.events().isEmpty()) {
+                listener.accept(Optional.empty());
+            }
+            for (WatchEvent event : batch.events()) {
+                listener.accept(event.isPut() ? Optional.of(event.keyValue()) : Optional.empty());
+            }
+        }
+
+        @Override
+        public void onEnd(CallFailedException reason) {
+            onEnd.accept(reason);
+        }
+    }
+
+    /**
+     * Applies one change to an {@link OptimisticKey}, and repeats it until no other client writes in between. After a few
+     * attempts it takes its {@link FairTurn}. One attempt is under way at a time.
+     */
+    private static final class OptimisticUpdate {
+        private static final int MAX_ATTEMPTS = 100;
+        private static final Duration MAX_DELAY = Duration.ofMillis(100);
+
+        private final OptimisticKey key;
+        private final UnaryOperator<Optional<Bytes>> transform;
+        private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
+        private final FairTurn turn;
+        private int attempts;
+        private boolean isAdditionRefused;
+
+        OptimisticUpdate(OptimisticKey key, UnaryOperator<Optional<Bytes>> transform) {
+            this.key = key;
+            this.transform = transform;
+            this.turn = new FairTurn(key.client());
+        }
+
+        /** Fails with {@link WriteConflictException} if clients that ignore turns were faster at every attempt. */
+        CompletableFuture<Void> start() {
+            CompletableFuture<Void> updated = key.readCached().thenCompose(this::attempt);
+            return updated.exceptionally(reportedBelow -> null)
+                    .thenCompose(done -> turn.end())
+                    .thenCompose(ended -> updated);
+        }
+
+        /**
+         * Like {@link #start}, for a change that adds a number to a counter. A member of Pharos does that without
+         * conflicts. The change is then only applied to the old value for the sake of its results.
+         */
+        CompletableFuture<Void> add(long addend) {
+            return key.readCached().thenCompose(known -> add(addend, known));
+        }
+
+        private CompletableFuture<Void> add(long addend, ReadValue known) {
+            if (attempts == FairTurn.ATTEMPTS_WITHOUT_TURN
+                    || !key.client().hasOwnCalls()
+                    || !OptimisticKey.canAddTo(known)) {
+                return start();
+            }
+            return key.add(addend, known).exceptionallyCompose(this::noteRefusal).thenCompose(sum -> {
+                if (sum.isPresent()) {
+                    Optional<Bytes> unused = transform.apply(Optional.of(OptimisticKey.encode(sum.getAsLong() - addend)));
+                    return done();
+                } else if (isAdditionRefused) {
+                    return start();
+                }
+                attempts++;
+                return backoff.next().thenCompose(elapsed -> key.read()).thenCompose(current -> add(addend, current));
+            });
+        }
+
+        /** An older member does not know the call, and none accepts a very long key. */
+        private CompletableFuture<OptionalLong> noteRefusal(Throwable failure) {
+            isAdditionRefused = CompletionCause.of(failure) instanceof CallFailedException call
+                    && call.outcome() == CallFailedException.Outcome.NOT_APPLIED
+                    && call.isRefusal();
+            return isAdditionRefused
+                    ? CompletableFuture.completedFuture(OptionalLong.empty())
+                    : CompletableFuture.failedFuture(failure);
+        }
+
+        private CompletableFuture<Void> attempt(ReadValue old) {
+            Optional<Bytes> value = transform.apply(old.value());
+            return value.equals(old.value())
+                    ? key.read()
+                            .thenCompose(current -> current.modRevision() == old.modRevision() ? done() : retry(current))
+                    : key.compareAndSet(old, value, turn.conditions(List.of(key.key())))
+                            .thenCompose(result -> result.succeeded() ? done() : retry(result.current()));
+        }
+
+        private static CompletableFuture<Void> done() {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        private CompletableFuture<Void> retry(ReadValue current) {
+            attempts++;
+            if (attempts == MAX_ATTEMPTS) {
+                return CompletableFuture.failedFuture(new WriteConflictException(List.of(key.key()), attempts));
+            }
+            CompletableFuture<Void> delay = backoff.next();
+            if (attempts >= FairTurn.ATTEMPTS_WITHOUT_TURN) {
+                delay = delay.thenCompose(elapsed -> turn.take(List.of(key.key())));
+            } else if (delay.isDone()) {
+                return attempt(current);
+            }
+            return delay.thenCompose(elapsed -> key.read()).thenCompose(this::attempt);
+        }
     }
 }

@@ -10,6 +10,7 @@ import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.recipes.barrier.BarrierParticipant.BarrierView;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.List;

@@ -5,16 +5,19 @@ import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
+import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.session.SessionLostException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -66,5 +69,38 @@ record BarrierParticipant(BarrierGroup group, KeepAliveLease lease, String name)
     private CompletableFuture<TxnResult> explainFailure(CompletableFuture<TxnResult> response) {
         return response.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                 lease.remaining().isZero() ? group.leaseLostException() : SessionLostException.causeOf(failure)));
+    }
+
+    /**
+     * State of a double barrier as one participant read it.
+     *
+     * @param self the participant's own key
+     * @param first the key of the first participant
+     * @param count the number of participants
+     * @param ready the key that exists while the barrier is open
+     */
+    record BarrierView(
+            long revision, Optional<KeyValue> self, Optional<KeyValue> first, long count, Optional<KeyValue> ready) {
+        /** The results of the view are the last ones of the transaction. */
+        static BarrierView of(TxnResult result) {
+            int view = result.results().size() - 3;
+            GetResult all = result.get(view + 1);
+            return new BarrierView(
+                    result.revision(),
+                    result.get(view).first(),
+                    all.first(),
+                    all.count(),
+                    result.get(view + 2).first());
+        }
+
+        /**
+         * The revision at which the barrier opened for this participant; empty if it is closed, or open for earlier ones
+         * only.
+         */
+        Optional<Long> openedAt() {
+            return ready.filter(open ->
+                            self.isPresent() && self.get().createRevision() <= BarrierGroup.lastMemberRevision(open))
+                    .map(KeyValue::modRevision);
+        }
     }
 }

@@ -2,18 +2,31 @@ package dev.pharos.recipes.election;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.client.watch.WatchBatch;
+import dev.pharos.client.watch.WatchBatch.Origin;
+import dev.pharos.client.watch.WatchEvent;
+import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
+import dev.pharos.recipes.internal.contention.HeadPosition;
 import dev.pharos.recipes.internal.contention.ReleasingFutures;
 import dev.pharos.recipes.internal.contention.WaitLimit;
+import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.DurationText;
+import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -153,5 +166,128 @@ public final class Election {
     @Override
     public String toString() {
         return "Election[" + name + "]";
+    }
+
+    /**
+     * Waits in the queue of an election until first, and enters it again when the position is lost while the session
+     * continues. One attempt is under way at a time.
+     */
+    // The futures of the last callbacks in a chain are ignored.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private static final class Campaign {
+        private static final Duration MAX_DELAY = Duration.ofSeconds(1);
+
+        private final ContenderQueue queue;
+        private final String value;
+        private final WaitLimit limit;
+        private final CompletableFuture<Optional<HeadPosition>> elected = new CompletableFuture<>();
+        private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
+
+        private Campaign(ContenderQueue queue, String value, WaitLimit limit) {
+            this.queue = queue;
+            this.value = value;
+            this.limit = limit;
+        }
+
+        /** Starts the campaign, which ends with empty if others lead at the limit. Cancelling it deletes the key. */
+        static CompletableFuture<Optional<HeadPosition>> start(ContenderQueue queue, String value, WaitLimit limit) {
+            Campaign campaign = new Campaign(queue, value, limit);
+            campaign.enterQueue();
+            return campaign.elected;
+        }
+
+        private void enterQueue() {
+            if (elected.isDone()) {
+                return;
+            }
+            CompletableFuture<Optional<HeadPosition>> first = queue.enter(value, limit);
+            elected.whenComplete((position, failure) -> first.cancel(false));
+            first.whenComplete((position, failure) -> {
+                if (failure != null) {
+                    onFailure(CompletionCause.of(failure));
+                } else if (!elected.complete(position)) {
+                    position.ifPresent(HeadPosition::release);
+                }
+            });
+        }
+
+        private void onFailure(Throwable cause) {
+            if (cause instanceof SessionLostException && !queue.session().isEnded() && !limit.isReached()) {
+                backoff.next()
+                        .thenRunAsync(
+                                this::enterQueue,
+                                queue.session().client().dispatcher().serialExecutor());
+            } else {
+                elected.completeExceptionally(cause);
+            }
+        }
+    }
+
+    /** Derives the leader after each revision from the watch events of all candidates. Called by one thread at a time. */
+    private static final class LeaderTracker implements WatchListener {
+        private static final System.Logger LOG = System.getLogger(LeaderTracker.class.getName());
+
+        private final ContenderQueue queue;
+        private final Consumer<Optional<Candidate>> listener;
+        private final Map<Bytes, KeyValue> candidates = new HashMap<>();
+        private final TreeSet<KeyValue> byCreateRevision =
+                new TreeSet<>(Comparator.comparingLong(KeyValue::createRevision).thenComparing(KeyValue::key));
+        private boolean started;
+        private Optional<KeyValue> reported = Optional.empty();
+
+        LeaderTracker(ContenderQueue queue, Consumer<Optional<Candidate>> listener) {
+            this.queue = queue;
+            this.listener = listener;
+        }
+
+        @Override
+        public void onEvents(WatchBatch batch) {
+            if (batch.origin() == Origin.SNAPSHOT) {
+                candidates.clear();
+                byCreateRevision.clear();
+            }
+            long revision = 0;
+            for (WatchEvent event : batch.events()) {
+                long next = event.keyValue().modRevision();
+                // The intermediate states of a resynchronisation never existed in the store.
+                if (batch.origin() == Origin.EVENTS && revision != 0 && next != revision) {
+                    report();
+                }
+                revision = next;
+                if (queue.contains(event.keyValue())) {
+                    apply(event);
+                }
+            }
+            report();
+        }
+
+        private void apply(WatchEvent event) {
+            KeyValue pair = event.keyValue();
+            KeyValue previous = event.isPut() ? candidates.put(pair.key(), pair) : candidates.remove(pair.key());
+            if (previous != null) {
+                byCreateRevision.remove(previous);
+            }
+            if (event.isPut()) {
+                byCreateRevision.add(pair);
+            }
+        }
+
+        private void report() {
+            Optional<KeyValue> first =
+                    byCreateRevision.isEmpty() ? Optional.empty() : Optional.of(byCreateRevision.first());
+            if (!started || !first.equals(reported)) {
+                started = true;
+                reported = first;
+                listener.accept(first.map(Candidate::of));
+            }
+        }
+
+        @Override
+        public void onEnd(CallFailedException reason) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the servers ended the watch of an election; its observer gets no more leaders",
+                    reason);
+        }
     }
 }

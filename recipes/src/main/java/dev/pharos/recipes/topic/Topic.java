@@ -3,16 +3,36 @@ package dev.pharos.recipes.topic;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Get.SortField;
+import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
+import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.recipes.internal.contention.ContenderQueue;
+import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.retry.RetryingCall;
+import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.session.Session;
+import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.recipes.topic.Topic.TopicStats.MessageCounts;
+import dev.pharos.recipes.topic.TopicStorage.Segment;
 import dev.pharos.wire.value.Bytes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A topic with publish and subscribe. Messages are stored, so subscribers that come later get them, too.
@@ -159,5 +179,321 @@ public final class Topic {
     @Override
     public String toString() {
         return "Topic[" + keys.name() + "]";
+    }
+
+    /**
+     * Publishes messages to the current segment. Publishers don't conflict with each other, because the only condition is
+     * that the segment isn't closed. If it is, a message that wasn't written by then never will be, and goes to the next
+     * segment.
+     */
+    private static final class TopicPublisher {
+        private final TopicStorage storage;
+        private final TopicKeys keys;
+
+        /** The number of the last known current segment; 0 if it isn't known. */
+        private volatile long segment;
+
+        TopicPublisher(TopicStorage storage) {
+            this.storage = storage;
+            this.keys = storage.keys();
+        }
+
+        CompletableFuture<Long> publish(Bytes value) {
+            long current = segment;
+            if (current == 0) {
+                return findSegment().thenCompose(found -> publish(value));
+            }
+            Bytes key = Bytes.fromUtf8(keys.newMessageKey(current));
+            Txn txn = Txn.when(storage.isCurrent(current))
+                    .and(Compare.absent(key))
+                    .then(Put.of(key, value))
+                    .otherwise(
+                            Get.key(key).keysOnly(), Get.key(keys.segment(current)).keysOnly());
+            return storage.commitWithRetries(txn).thenCompose(response -> {
+                Optional<Long> offset = offset(response);
+                if (offset.isPresent()) {
+                    return CompletableFuture.completedFuture(offset.get());
+                }
+                segment = 0;
+                return publish(value);
+            });
+        }
+
+        /** Empty if the message wasn't published and won't be. */
+        private static Optional<Long> offset(RetryResult<TxnResult> response) {
+            TxnResult result = response.value();
+            if (result.succeeded()) {
+                return Optional.of(result.revision());
+            }
+            Optional<Long> earlier = result.get(0).first().map(KeyValue::createRevision);
+            if (earlier.isEmpty() && response.ambiguous() && result.get(1).first().isEmpty()) {
+                throw RetryingCall.unknownOutcome(
+                        "and the segment that would show whether the message was published has been deleted");
+            }
+            return earlier;
+        }
+
+        private CompletableFuture<?> findSegment() {
+            return storage.commitWithRetries(Txn.of(storage.allSegments().keysOnly()))
+                    .thenCompose(response -> {
+                        segment = response.value().get(0).keyValues().stream()
+                                .mapToLong(keys::segment)
+                                .max()
+                                .orElse(0);
+                        return segment == 0 ? storage.startSegment(1) : CompletableFuture.completedFuture(null);
+                    });
+        }
+    }
+
+    /**
+     * Starts new segments and deletes old ones, like log rotation. Publishers run it at random, about once in 200 messages
+     * altogether, however many publishers there are. If several run it at once, each step is still executed once.
+     */
+    private static final class SegmentRotator {
+        private static final int MESSAGES_PER_RUN = 200;
+
+        private final TopicStorage storage;
+        private final TopicKeys keys;
+
+        SegmentRotator(TopicStorage storage) {
+            this.storage = storage;
+            this.keys = storage.keys();
+        }
+
+        static boolean isDue() {
+            return ThreadLocalRandom.current().nextInt(MESSAGES_PER_RUN) == 0;
+        }
+
+        /** Closes the newest segment if it is full or old enough, and deletes segments that retention doesn't keep. */
+        CompletableFuture<Void> rotate() {
+            return readStats().thenCompose(stats -> {
+                if (stats.isPresent() && stats.get().isNewestFull(Instant.now())) {
+                    return storage.startSegment(stats.get().newest().number() + 1).thenCompose(closed -> deleteExpired());
+                }
+                return deleteExpired();
+            });
+        }
+
+        private CompletableFuture<Void> deleteExpired() {
+            return readStats().thenCompose(stats -> {
+                if (stats.isPresent() && stats.get().isOldestExpired(Instant.now())) {
+                    return delete(stats.get().oldest(), stats.get().counts()).thenCompose(deleted -> deleteExpired());
+                }
+                return CompletableFuture.completedFuture(null);
+            });
+        }
+
+        /** Empty if nothing was ever published. */
+        private CompletableFuture<Optional<TopicStats>> readStats() {
+            Txn overview = Txn.of(storage.allSegments(), Get.prefix(keys.groupsPrefix()), Get.key(keys.retentionKey()));
+            return storage.commitWithRetries(overview).thenCompose(response -> {
+                List<Segment> segments = storage.segments(response.value().get(0));
+                return segments.isEmpty()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : count(segments).thenApply(counts -> Optional.of(stats(segments, response.value(), counts)));
+            });
+        }
+
+        private CompletableFuture<MessageCounts> count(List<Segment> segments) {
+            String oldest = keys.messagesPrefix(segments.get(0).number());
+            String newest = keys.messagesPrefix(segments.get(segments.size() - 1).number());
+            Txn request = Txn.of(
+                    Get.prefix(keys.messagesPrefix()).countOnly(),
+                    Get.prefix(newest).countOnly(),
+                    Get.prefix(oldest).descendingBy(SortField.MOD_REVISION).limit(1).keysOnly());
+            return storage.commitWithRetries(request).thenApply(response -> {
+                TxnResult result = response.value();
+                GetResult last = result.get(2);
+                return new MessageCounts(
+                        result.get(0).count(),
+                        result.get(1).count(),
+                        last.count(),
+                        last.first().map(KeyValue::modRevision).orElse(0L));
+            });
+        }
+
+        private static TopicStats stats(List<Segment> segments, TxnResult overview, MessageCounts counts) {
+            List<Long> offsets =
+                    overview.get(1).keyValues().stream().map(TopicKeys::offset).toList();
+            return new TopicStats(segments, offsets, TopicStorage.retention(overview.get(2)), counts);
+        }
+
+        /** Deletes a closed segment, to which nothing is added any more. */
+        private CompletableFuture<?> delete(Segment oldest, MessageCounts counts) {
+            Txn deletion = Txn.when(Compare.exists(keys.segment(oldest.number())))
+                    .then(Delete.prefix(keys.messagesPrefix(oldest.number())), Delete.key(keys.segment(oldest.number())));
+            return storage.commitWithRetries(
+                    counts.oldest() == 0
+                            ? deletion
+                            : deletion.then(Put.of(keys.deletedKey(), Long.toString(counts.lastOfOldest()))));
+        }
+    }
+
+    /**
+     * A member of a consumer group. The members wait in a queue, and the first one consumes. When it loses that position
+     * against its will, it enters the queue again.
+     */
+    // The futures of the last callbacks in a chain are ignored.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private static final class GroupMember implements Subscription {
+        private static final long RETRY_DELAY_MILLIS = 500;
+
+        private final TopicStorage storage;
+        private final Session session;
+        private final String group;
+        private final TopicListener listener;
+        private final Executor thread;
+
+        /** Set before {@code closed} is read, so that a concurrent close either sees it or is seen. */
+        private volatile Runnable stopAction = () -> {};
+
+        private volatile boolean closed;
+
+        GroupMember(TopicStorage storage, Session session, String group, TopicListener listener) {
+            this.storage = storage;
+            this.session = session;
+            this.group = group;
+            this.listener = listener;
+            this.thread = session.client().dispatcher().serialExecutor();
+        }
+
+        void join() {
+            CompletableFuture<HeadPosition> position =
+                    ContenderQueue.of(session, storage.keys().memberQueue(group)).enter("");
+            setStopAction(() -> position.cancel(false));
+            position.thenCompose(this::consume).whenCompleteAsync((done, failure) -> afterConsuming(failure), thread);
+        }
+
+        private CompletableFuture<Void> consume(HeadPosition position) {
+            ActiveConsumer consumer = new ActiveConsumer(storage, group, position, listener);
+            setStopAction(consumer::stop);
+            return consumer.start();
+        }
+
+        private void setStopAction(Runnable action) {
+            stopAction = action;
+            if (closed) {
+                action.run();
+            }
+        }
+
+        private void afterConsuming(@Nullable Throwable failure) {
+            if (closed) {
+                return;
+            }
+            if (failure == null) {
+                join();
+            } else if (session.isTransient(failure)) {
+                CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS, thread)
+                        .execute(this::join);
+            } else {
+                closed = true;
+                listener.onEnd(SessionLostException.causeOf(failure));
+            }
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+            stopAction.run();
+        }
+
+        /**
+         * The active consumer of a group: consumes from the group's offset on, as long as it holds the first position in
+         * the queue of members. Thread-safe.
+         */
+        private static final class ActiveConsumer {
+            private final HeadPosition position;
+            private final OffsetCommitter committer;
+            private final TopicConsumer consumer;
+            private final CompletableFuture<Void> result = new CompletableFuture<>();
+
+            ActiveConsumer(TopicStorage storage, String group, HeadPosition position, TopicListener listener) {
+                this.position = position;
+                this.committer = new OffsetCommitter(storage, group, position, this::stop);
+                this.consumer = new TopicConsumer(storage, listener, committer::commit, result::completeExceptionally);
+            }
+
+            /**
+             * Starts to consume. Completes when the listener has returned, the offset is stored, and the next member can
+             * take over.
+             */
+            CompletableFuture<Void> start() {
+                position.lost().thenRun(this::stop);
+                committer.read().whenComplete((offset, failure) -> {
+                    if (failure == null) {
+                        consumer.start(offset);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                });
+                return result.handle((nothing, failure) -> consumer.stop()
+                                .thenCompose(stopped -> committer.whenStored())
+                                .thenRun(position::release)
+                                .thenCompose(left -> result))
+                        .thenCompose(Function.identity());
+            }
+
+            /** Stops calling the listener. */
+            void stop() {
+                committer.close();
+                consumer.stop();
+                result.complete(null);
+            }
+        }
+    }
+
+    /**
+     * The segments, message counts and group offsets of a topic, from which follows whether to rotate segments.
+     *
+     * @param segments at least one, oldest first
+     * @param groupOffsets the offset of each consumer group
+     */
+    record TopicStats(List<Segment> segments, List<Long> groupOffsets, TopicRetention retention, MessageCounts counts) {
+        private static final long MAX_SEGMENT_SIZE = 1_000;
+
+        /** Retention is divided into about this many segments. */
+        private static final int SEGMENTS_KEPT = 8;
+
+        /**
+         * The message counts.
+         *
+         * @param lastOfOldest the offset of the last message in the oldest segment
+         */
+        record MessageCounts(long all, long newest, long oldest, long lastOfOldest) {}
+
+        Segment oldest() {
+            return segments.get(0);
+        }
+
+        Segment newest() {
+            return segments.get(segments.size() - 1);
+        }
+
+        /** Whether a new segment should start, so that not too many messages stay too long. */
+        boolean isNewestFull(Instant now) {
+            Duration shortest = retention.maxAgeConsumed().compareTo(retention.maxAge()) < 0
+                    ? retention.maxAgeConsumed()
+                    : retention.maxAge();
+            long max = Math.min(MAX_SEGMENT_SIZE, retention.maxMessages() / SEGMENTS_KEPT + 1);
+            return counts.newest() >= max
+                    || (counts.newest() > 0 && hasElapsed(shortest.dividedBy(SEGMENTS_KEPT), newest(), now));
+        }
+
+        boolean isOldestExpired(Instant now) {
+            if (segments.size() == 1) {
+                return false;
+            }
+            Segment next = segments.get(1);
+            boolean isConsumed = groupOffsets.stream().allMatch(offset -> offset >= counts.lastOfOldest());
+            return counts.oldest() == 0
+                    || (isConsumed && hasElapsed(retention.maxAgeConsumed(), next, now))
+                    || hasElapsed(retention.maxAge(), next, now)
+                    || counts.all() - counts.oldest() >= retention.maxMessages();
+        }
+
+        private static boolean hasElapsed(Duration time, Segment since, Instant now) {
+            return Duration.between(since.startedAt(), now).compareTo(time) >= 0;
+        }
     }
 }

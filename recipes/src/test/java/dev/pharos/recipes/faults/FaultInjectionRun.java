@@ -1,8 +1,8 @@
 package dev.pharos.recipes.faults;
 
-import dev.pharos.failpoints.Gofail;
 import dev.pharos.client.Client;
 import dev.pharos.client.lease.KeepAliveLease;
+import dev.pharos.failpoints.Gofail;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;

@@ -2,7 +2,8 @@ package dev.pharos.recipes.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.recipes.topic.TopicStats.MessageCounts;
+import dev.pharos.recipes.topic.Topic.TopicStats;
+import dev.pharos.recipes.topic.Topic.TopicStats.MessageCounts;
 import dev.pharos.recipes.topic.TopicStorage.Segment;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.crypto.tink.StreamingAead;
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
+import dev.pharos.recovery.archive.BackupArchive.DamagedPieceException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.pharos.recovery.backup;
 
 import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
 import dev.pharos.recovery.archive.BackupArchive;
-import dev.pharos.recovery.archive.DamagedPieceException;
+import dev.pharos.recovery.archive.BackupArchive.DamagedPieceException;
 import dev.pharos.recovery.archive.Piece;
 import dev.pharos.recovery.archive.WorkFolder;
 import dev.pharos.runtime.process.ExitException;

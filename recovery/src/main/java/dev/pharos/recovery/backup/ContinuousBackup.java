@@ -4,7 +4,7 @@ import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recovery.archive.BackupArchive;
-import dev.pharos.recovery.archive.DamagedPieceException;
+import dev.pharos.recovery.archive.BackupArchive.DamagedPieceException;
 import dev.pharos.recovery.archive.Piece;
 import dev.pharos.recovery.archive.WorkFolder;
 import dev.pharos.runtime.process.ShutdownSignals;

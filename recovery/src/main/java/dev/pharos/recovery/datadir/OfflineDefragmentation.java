@@ -1,8 +1,8 @@
 package dev.pharos.recovery.datadir;
 
 import dev.pharos.kvstore.backend.Backend;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.backend.BackendException;
-import dev.pharos.kvstore.backend.BackendOptions;
 import dev.pharos.kvstore.backend.RowBatch;
 import dev.pharos.kvstore.mvcc.record.MetaRow;
 import dev.pharos.recovery.datadir.ToolLog.Fields;

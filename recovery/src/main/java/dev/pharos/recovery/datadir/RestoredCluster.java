@@ -2,12 +2,13 @@ package dev.pharos.recovery.datadir;
 
 import dev.pharos.kvstore.cluster.ClusterIds;
 import dev.pharos.kvstore.cluster.ClusterMember;
-import dev.pharos.kvstore.cluster.HostResolver;
 import dev.pharos.kvstore.cluster.InitialCluster;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.cluster.UrlListComparison;
+import dev.pharos.kvstore.cluster.UrlListComparison.HostResolver;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.storage.LogIdentity;
+import dev.pharos.recovery.datadir.SnapshotRestore.RestoreOptions;
 import dev.pharos.runtime.process.ExitException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,21 @@
 package dev.pharos.recovery.datadir;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pharos.kvstore.backup.ConfStateJson;
 import dev.pharos.kvstore.bbolt.BoltDatabase;
+import dev.pharos.kvstore.bbolt.BucketCursor;
+import dev.pharos.kvstore.bbolt.BucketRows;
+import dev.pharos.kvstore.bbolt.InMemoryBucket;
 import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
+import dev.pharos.kvstore.bbolt.StoredBucket;
 import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.datadir.DurableDirectories;
+import dev.pharos.kvstore.model.Event.Kind;
+import dev.pharos.kvstore.model.Event.SubRevision;
+import dev.pharos.kvstore.mvcc.StoreImport;
+import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.recovery.datadir.ToolLog.Fields;
 import dev.pharos.runtime.process.ExitException;
@@ -15,8 +27,15 @@ import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Restores a snapshot into a new data directory, with the layout of etcd's own tool: a database, and a log that creates
@@ -231,5 +250,168 @@ public final class SnapshotRestore {
                                                 .map(ByteText::ofUnicode)
                                                 .toList())
                                 .with("added-peer-is-learner", false));
+    }
+
+    /**
+     * The options of {@code snapshot restore}.
+     *
+     * @param walDir the directory for the log, if that isn't to be in the data directory
+     * @param advertisedUrls the peer URLs of the restored member, separated by commas
+     */
+    public record RestoreOptions(
+            Path dataDir,
+            Optional<Path> walDir,
+            String name,
+            String initialCluster,
+            String token,
+            String advertisedUrls,
+            HashCheck hashCheck,
+            Numbers numbers) {
+        /**
+         * The numeric options.
+         *
+         * @param bump how much to raise the latest revision; older revisions then count as compacted. 0 leaves it as it is
+         * @param mapBytes the memory map size, which only appears in the log
+         */
+        public record Numbers(long bump, long mapBytes) {}
+
+        long bump() {
+            return numbers.bump();
+        }
+
+        long mapBytes() {
+            return numbers.mapBytes();
+        }
+
+        /** Whether to check the digest at the end of the snapshot. */
+        public enum HashCheck {
+            REQUIRED,
+            SKIPPED
+        }
+    }
+
+    /** The buckets of a restored database: the data of the snapshot with the membership of the new cluster. */
+    private static final class RestoredBuckets {
+        /** A server requires that all of them exist. */
+        private static final List<String> BUCKETS = List.of(
+                "alarm", "auth", "authRoles", "authUsers", "cluster", "key", "lease", "members", "members_removed", "meta");
+
+        private static final String KEY = "key";
+        private static final String META = "meta";
+
+        private final Map<String, BucketRows> buckets = new LinkedHashMap<>();
+        private final StoredBucket keyBucket;
+        private final Map<String, byte[]> meta;
+
+        private RestoredBuckets(BoltDatabase source) {
+            this.keyBucket = source.bucket(KEY)
+                    .orElseThrow(
+                            () -> ExitException.error("the file has no bucket \"key\", so it is not a database of etcd"));
+            this.meta = DatabaseFileReader.rows(source, META);
+            BUCKETS.forEach(name -> buckets.put(name, new InMemoryBucket(name, Map.of())));
+            source.buckets().forEach(bucket -> buckets.put(bucket.name(), bucket));
+        }
+
+        /** Replaces the membership, and sets the applied index to the end of the new cluster's log. */
+        static RestoredBuckets of(BoltDatabase source, RestoredCluster cluster) {
+            RestoredBuckets restored = new RestoredBuckets(source);
+            restored.setCluster(cluster);
+            return restored;
+        }
+
+        private void setCluster(RestoredCluster cluster) {
+            Map<String, byte[]> members = new TreeMap<>();
+            for (ClusterMember member : cluster.members()) {
+                members.put(member.hexId(), MemberJson.write(member).getBytes(UTF_8));
+            }
+            buckets.put("members", new InMemoryBucket("members", members));
+            buckets.put("members_removed", new InMemoryBucket("members_removed", Map.of()));
+            meta.put("consistent_index", bigEndian(RestoredLog.at(cluster).index()));
+            meta.put("term", bigEndian(RestoredLog.at(cluster).term()));
+            meta.put("confState", ConfStateJson.toJson(cluster.membership()).getBytes(UTF_8));
+            buckets.put(META, new InMemoryBucket(META, meta));
+        }
+
+        /** The latest revision in the snapshot. */
+        long lastRevision() {
+            long last = 0;
+            try (BucketCursor row = keyBucket.rows()) {
+                while (row.next()) {
+                    last = KeyBucketRow.revisionOf(Bytes.wrapUnsafe(row.key())).revision();
+                }
+            }
+            return last;
+        }
+
+        /** Raises the latest revision, and marks it as the one of a scheduled compaction. */
+        void raiseTo(long revision) {
+            byte[] row = KeyBucketRow.key(Kind.PUT, new SubRevision(revision, 0)).toByteArray();
+            meta.put(StoreImport.SCHEDULED_COMPACTION, row);
+            buckets.put(META, new InMemoryBucket(META, meta));
+            buckets.put(KEY, new BucketWithExtraRow(keyBucket, Bytes.wrapUnsafe(row)));
+        }
+
+        List<BucketRows> all() {
+            return new ArrayList<>(buckets.values());
+        }
+
+        private static byte[] bigEndian(long number) {
+            return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+        }
+    }
+
+    /** A bucket with an additional last row, which has a key and an empty value. */
+    private record BucketWithExtraRow(BucketRows bucket, Bytes lastKey) implements BucketRows {
+        @Override
+        public String name() {
+            return bucket.name();
+        }
+
+        @Override
+        public BucketCursor rows() {
+            return new ExtendedCursor(bucket.rows(), lastKey.toByteArray());
+        }
+
+        private static final class ExtendedCursor implements BucketCursor {
+            private static final byte[] EMPTY = {};
+
+            private final BucketCursor rows;
+            private final byte[] lastKey;
+            private boolean isOnExtraRow;
+
+            ExtendedCursor(BucketCursor rows, byte[] lastKey) {
+                this.rows = rows;
+                this.lastKey = lastKey;
+            }
+
+            @Override
+            public boolean next() {
+                if (isOnExtraRow) {
+                    return false;
+                }
+                isOnExtraRow = !rows.next();
+                return true;
+            }
+
+            @Override
+            public byte[] key() {
+                return isOnExtraRow ? lastKey : rows.key();
+            }
+
+            @Override
+            public byte[] value() {
+                return isOnExtraRow ? EMPTY : rows.value();
+            }
+
+            @Override
+            public int valueBytes() {
+                return isOnExtraRow ? 0 : rows.valueBytes();
+            }
+
+            @Override
+            public void close() {
+                rows.close();
+            }
+        }
     }
 }

@@ -1,7 +1,7 @@
 package dev.pharos.server.config;
 
 import dev.pharos.kvstore.cluster.ServerUrl;
-import dev.pharos.server.observation.log.LogField;
+import dev.pharos.server.observation.log.LogEntry.LogField;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,9 +1,16 @@
 package dev.pharos.server.config;
 
-import dev.pharos.server.observation.log.LogField;
+import dev.pharos.server.config.Flag.FlagGroup;
+import dev.pharos.server.observation.log.LogEntry.LogField;
 import dev.pharos.server.observation.log.LogLevel;
 import dev.pharos.wire.internal.GoStrings;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,6 +130,200 @@ public final class ConfigReader {
         if (!arguments.isEmpty() && Set.of("gateway", "grpc-proxy").contains(arguments.get(0))) {
             log.add(LogLevel.FATAL, arguments.get(0) + " is a command of bin/pharos agent");
             throw new ConfigExitException(new ConfigResult.Failure(1, "", log.entries()));
+        }
+    }
+
+    /**
+     * Finds the IPv4 address of the network interface with the default route, at which other machines usually reach this
+     * one.
+     */
+    private static final class DefaultRouteAddress {
+        private static final Path ROUTES = Path.of("/proc/net/route");
+        private static final String DEFAULT_DESTINATION = "00000000";
+
+        private DefaultRouteAddress() {}
+
+        static Optional<String> find() {
+            try {
+                for (String line : Files.readAllLines(ROUTES)) {
+                    List<String> columns = List.of(line.strip().split("\\s+"));
+                    if (columns.size() > 1 && columns.get(1).equals(DEFAULT_DESTINATION)) {
+                        return address(columns.get(0));
+                    }
+                }
+            } catch (IOException e) {
+                // Only Linux has this file.
+                return Optional.empty();
+            }
+            return Optional.empty();
+        }
+
+        private static Optional<String> address(String interfaceName) throws IOException {
+            NetworkInterface network = NetworkInterface.getByName(interfaceName);
+            if (network == null) {
+                return Optional.empty();
+            }
+            for (InetAddress address : Collections.list(network.getInetAddresses())) {
+                if (address instanceof Inet4Address) {
+                    return Optional.of(address.getHostAddress());
+                }
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Ends the parsing of options with a result other than a server to start: help, the version or an error. */
+    static final class ConfigExitException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final transient ConfigResult result;
+
+        ConfigExitException(ConfigResult result) {
+            super("the program exits without starting a server", null, false, false);
+            this.result = result;
+        }
+
+        ConfigResult result() {
+            return result;
+        }
+    }
+
+    /** The text that {@code --help} prints. */
+    private static final class HelpText {
+        /** The usage text, which also follows every error message about a flag. */
+        static final String USAGE = """
+                Usage:
+
+                  pharos [server] [flags]
+                    Start a member.
+
+                  pharos --version
+                    Show the version.
+
+                  pharos help server
+                    Show all flags. "pharos help" lists the other commands.
+
+                  pharos --config-file FILE
+                    Start a member with the options in a file. Other flags and variables are ignored.
+
+                """;
+
+        private static final String HEADER = """
+
+                Every flag has an environment variable: --data-dir is ETCD_DATA_DIR or PHAROS_DATA_DIR.
+                Write durations as 300ms, 5s or 1h30m, and booleans as --flag or --flag=false.
+                """;
+
+        private HelpText() {}
+
+        static String flags(FlagTable table) {
+            StringBuilder out = new StringBuilder(HEADER);
+            for (FlagGroup group : table.groups()) {
+                out.append('\n').append(group.title()).append(":\n");
+                for (Flag flag : group.flags()) {
+                    out.append("  --")
+                            .append(flag.name())
+                            .append(" '")
+                            .append(flag.defaultValue())
+                            .append("'\n");
+                    out.append("    ").append(flag.description());
+                    out.append(
+                            flag.noEffectReason().isEmpty()
+                                    ? "\n"
+                                    : " No effect in Pharos: " + flag.noEffectReason() + ".\n");
+                }
+            }
+            return out.toString();
+        }
+    }
+
+    /**
+     * Maps deprecated flags to their replacements, and logs a warning for each flag that is deprecated or has no effect.
+     */
+    private static final class DeprecatedFlagResolver {
+        private static final String GATES = "feature-gates";
+
+        private final FlagTable table;
+        private final OptionValues values;
+        private final EarlyLog log;
+
+        DeprecatedFlagResolver(FlagTable table, OptionValues values, EarlyLog log) {
+            this.table = table;
+            this.values = values;
+            this.log = log;
+        }
+
+        void resolve() {
+            for (String name : List.copyOf(values.explicitValues().keySet())) {
+                DeprecatedFlag deprecated = table.deprecated().get(name);
+                Flag flag = table.current().get(name);
+                if (deprecated != null) {
+                    replace(deprecated);
+                } else if (flag != null && !flag.noEffectReason().isEmpty()) {
+                    warnWithoutEffect(name, flag.noEffectReason());
+                }
+            }
+            resolveDebug();
+            resolveProxy();
+        }
+
+        private void replace(DeprecatedFlag deprecated) {
+            DeprecatedFlag.Replacement replacement = deprecated.replacement();
+            String value = values.text(deprecated.name());
+            if (!replacement.noEffectReason().isEmpty()) {
+                warnWithoutEffect(deprecated.name(), replacement.noEffectReason());
+            } else if (!replacement.gate().isEmpty()) {
+                warnDeprecated(deprecated.name(), "--" + GATES + "=" + replacement.gate() + "=" + value);
+                // Later values win, so an explicit --feature-gates overrides the deprecated flag.
+                String explicitGates = values.text(GATES);
+                values.setUnchecked(
+                        GATES, replacement.gate() + "=" + value + (explicitGates.isEmpty() ? "" : "," + explicitGates));
+            } else {
+                warnDeprecated(deprecated.name(), "--" + replacement.flag());
+                replaceFlag(deprecated, replacement.flag(), value);
+            }
+        }
+
+        private void replaceFlag(DeprecatedFlag deprecated, String replacement, String value) {
+            if (values.isSet(replacement)) {
+                log.warn(
+                        "flag --" + deprecated.name() + " is overridden by --" + replacement,
+                        new LogField("value", values.text(replacement)));
+                return;
+            }
+            values.setUnchecked(replacement, value);
+            Flag flag = table.current().get(replacement);
+            if (flag != null && !flag.noEffectReason().isEmpty()) {
+                warnWithoutEffect(replacement, flag.noEffectReason());
+            }
+        }
+
+        private void resolveDebug() {
+            if (values.isSet(FlagTable.DEBUG)) {
+                warnDeprecated(FlagTable.DEBUG, "--log-level=debug");
+                if (values.isTrue(FlagTable.DEBUG) && !values.isSet("log-level")) {
+                    values.setUnchecked("log-level", "debug");
+                }
+            }
+        }
+
+        private void resolveProxy() {
+            String proxy = values.text(FlagTable.PROXY);
+            if (!proxy.isEmpty() && !proxy.equals("off")) {
+                throw new InvalidOptionException(
+                        "v2 proxy is gone, and --proxy can't be configured as " + GoStrings.quote(proxy));
+            }
+            if (values.isSet(FlagTable.PROXY)) {
+                warnWithoutEffect(FlagTable.PROXY, "Pharos has no v2 proxy");
+            }
+        }
+
+        private void warnDeprecated(String name, String instead) {
+            log.warn("flag --" + name + " is deprecated; use " + instead + " instead");
+        }
+
+        private void warnWithoutEffect(String name, String reason) {
+            log.warn("flag --" + name + " has no effect in Pharos: " + reason);
         }
     }
 }

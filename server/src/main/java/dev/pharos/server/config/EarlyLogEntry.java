@@ -1,6 +1,6 @@
 package dev.pharos.server.config;
 
-import dev.pharos.server.observation.log.LogField;
+import dev.pharos.server.observation.log.LogEntry.LogField;
 import dev.pharos.server.observation.log.LogLevel;
 import java.util.List;
 

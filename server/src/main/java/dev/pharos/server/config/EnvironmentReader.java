@@ -1,6 +1,7 @@
 package dev.pharos.server.config;
 
-import dev.pharos.server.observation.log.LogField;
+import dev.pharos.server.config.ConfigReader.ConfigExitException;
+import dev.pharos.server.observation.log.LogEntry.LogField;
 import dev.pharos.server.observation.log.LogLevel;
 import dev.pharos.wire.internal.GoStrings;
 import java.util.ArrayList;

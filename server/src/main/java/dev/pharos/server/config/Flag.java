@@ -1,5 +1,6 @@
 package dev.pharos.server.config;
 
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -33,4 +34,7 @@ record Flag(
     static String environmentSuffix(String name) {
         return name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
+
+    /** The flags under one heading of the help text. */
+    record FlagGroup(String title, List<Flag> flags) {}
 }

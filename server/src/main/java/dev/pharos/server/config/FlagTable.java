@@ -1,5 +1,6 @@
 package dev.pharos.server.config;
 
+import dev.pharos.server.config.Flag.FlagGroup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.pharos.server.config;
 
-import dev.pharos.server.observation.log.LogFormat;
 import dev.pharos.server.observation.log.LogLevel;
 import dev.pharos.server.observation.log.LogOptions;
-import dev.pharos.server.observation.log.LogRotation;
+import dev.pharos.server.observation.log.LogOptions.LogFormat;
+import dev.pharos.server.observation.log.LogOptions.LogRotation;
 import dev.pharos.wire.internal.GoStrings;
 import java.util.List;
 import java.util.Map;

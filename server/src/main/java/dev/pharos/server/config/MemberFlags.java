@@ -12,6 +12,7 @@ import static dev.pharos.server.config.FlagType.UINT;
 import static dev.pharos.server.config.FlagType.UINT64;
 import static dev.pharos.server.config.FlagType.URLS;
 
+import dev.pharos.server.config.Flag.FlagGroup;
 import java.util.List;
 
 /** The flags of a member and its cluster. */

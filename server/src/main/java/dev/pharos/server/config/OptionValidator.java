@@ -1,6 +1,7 @@
 package dev.pharos.server.config;
 
 import dev.pharos.kvstore.cluster.ServerUrl;
+import dev.pharos.server.config.FeatureGates.FeatureGate;
 import dev.pharos.wire.internal.GoDuration;
 import dev.pharos.wire.internal.GoStrings;
 import java.net.InetAddress;

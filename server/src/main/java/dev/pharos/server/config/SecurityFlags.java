@@ -6,6 +6,7 @@ import static dev.pharos.server.config.FlagType.LIST;
 import static dev.pharos.server.config.FlagType.TEXT;
 import static dev.pharos.server.config.FlagType.UINT;
 
+import dev.pharos.server.config.Flag.FlagGroup;
 import java.util.List;
 
 /** The flags of TLS and authentication. */

@@ -13,6 +13,7 @@ import static dev.pharos.server.config.FlagType.TEXT;
 import static dev.pharos.server.config.FlagType.UINT;
 import static dev.pharos.server.config.FlagType.UINT32;
 
+import dev.pharos.server.config.Flag.FlagGroup;
 import java.util.List;
 
 /** The flags of requests, storage, logging and metrics. */

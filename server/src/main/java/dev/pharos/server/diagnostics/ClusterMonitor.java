@@ -5,7 +5,7 @@ import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.PeerReachability;
 import dev.pharos.server.cluster.peer.PeerClient;
-import dev.pharos.server.cluster.peer.PeerRejectedException;
+import dev.pharos.server.cluster.peer.PeerClient.PeerRejectedException;
 import dev.pharos.wire.internal.CompletionCause;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.pharos.server.network;
 
+import dev.pharos.server.network.ListenOptions.SocketReuse;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;

@@ -1,5 +1,6 @@
 package dev.pharos.server.network;
 
+import dev.pharos.server.network.ListenOptions.SocketReuse;
 import dev.pharos.wire.internal.EventLoopShutdown;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;

@@ -1,16 +1,37 @@
 package dev.pharos.server.network;
 
+import dev.pharos.runtime.budget.FairReadHandler;
+import dev.pharos.server.network.ListenOptions.KeepAlive;
+import dev.pharos.server.network.ListenerGroup.BoundListener;
+import dev.pharos.wire.internal.GrpcRefusal;
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerCredentials;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalNettyServerBuilder;
 import io.grpc.netty.InternalNettyServerCredentials;
+import io.grpc.netty.InternalProtocolNegotiator;
+import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
+import io.netty.util.AsciiString;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A listener for gRPC, optionally with HTTP/1.1 on the same port. */
 final class GrpcListener implements BoundListener {
@@ -112,5 +133,123 @@ final class GrpcListener implements BoundListener {
     public void shutdownNow() {
         server.shutdownNow();
         http.ifPresent(HttpConnectionGroup::closeImmediately);
+    }
+
+    /** Refuses calls of unknown services and methods with the error messages of Go's gRPC server. Thread-safe. */
+    private static final class UnknownMethodRegistry extends HandlerRegistry {
+        private static final MethodDescriptor.Marshaller<byte[]> EMPTY = new MethodDescriptor.Marshaller<>() {
+            @Override
+            public InputStream stream(byte[] value) {
+                return new ByteArrayInputStream(value);
+            }
+
+            @Override
+            public byte[] parse(InputStream stream) {
+                return new byte[0];
+            }
+        };
+
+        private final Set<String> services;
+
+        UnknownMethodRegistry(GrpcServerConfig grpc) {
+            services = grpc.services().stream()
+                    .map((ServerServiceDefinition service) ->
+                            service.getServiceDescriptor().getName())
+                    .collect(Collectors.toUnmodifiableSet());
+        }
+
+        @Override
+        public ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
+            Status refusal = refusalOf(fullName);
+            MethodDescriptor<byte[], byte[]> method = MethodDescriptor.newBuilder(EMPTY, EMPTY)
+                    .setType(MethodDescriptor.MethodType.UNKNOWN)
+                    .setFullMethodName(fullName)
+                    .build();
+            ServerCallHandler<byte[], byte[]> handler = (call, headers) -> {
+                call.close(refusal, new Metadata());
+                return new ServerCall.Listener<>() {};
+            };
+            return ServerMethodDefinition.create(method, handler);
+        }
+
+        private Status refusalOf(String fullName) {
+            int slash = fullName.lastIndexOf('/');
+            if (slash < 0) {
+                return Status.UNIMPLEMENTED.withDescription("malformed method name: \"/" + fullName + "\"");
+            }
+            String service = fullName.substring(0, slash);
+            return services.contains(service)
+                    ? GrpcRefusal.unknownMethod(fullName.substring(slash + 1), service)
+                    : GrpcRefusal.unknownService(service);
+        }
+    }
+
+    /** Puts a {@link ProtocolSniffer} in front of gRPC's own protocol negotiation. */
+    private static final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
+        private final InternalProtocolNegotiator.ProtocolNegotiator plaintext;
+        private final Optional<HttpConnectionGroup> http;
+        private final Duration protocolTimeout;
+
+        SharedPortNegotiator(Optional<HttpConnectionGroup> http, ListenOptions options, GrpcServerConfig services) {
+            this.plaintext = new FilteringNegotiator(options, services);
+            this.http = http;
+            this.protocolTimeout = options.protocolTimeout();
+        }
+
+        @Override
+        public AsciiString scheme() {
+            return plaintext.scheme();
+        }
+
+        @Override
+        public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+            return new ProtocolSniffer(() -> plaintext.newHandler(grpc), http, protocolTimeout);
+        }
+
+        @Override
+        public void close() {
+            plaintext.close();
+        }
+    }
+
+    /**
+     * Sets up gRPC connections, with the handlers that limit messages and open calls and share the event loop
+     * fairly.
+     */
+    private static final class FilteringNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
+        private final InternalProtocolNegotiator.ProtocolNegotiator plaintext =
+                InternalProtocolNegotiators.serverPlaintext();
+        private final FairReadHandler.FloodThrottle floods = new FairReadHandler.FloodThrottle(System.nanoTime());
+        private final ListenOptions options;
+        private final ResponseLimits pace;
+        private final Set<String> streamingPaths;
+
+        FilteringNegotiator(ListenOptions options, GrpcServerConfig services) {
+            this.options = options;
+            this.pace = services.responseLimits();
+            this.streamingPaths = services.services().stream()
+                    .flatMap(service -> service.getMethods().stream())
+                    .map(ServerMethodDefinition::getMethodDescriptor)
+                    .filter(method -> !method.getType().clientSendsOneMessage())
+                    .map(method -> '/' + method.getFullMethodName())
+                    .collect(Collectors.toUnmodifiableSet());
+        }
+
+        @Override
+        public AsciiString scheme() {
+            return plaintext.scheme();
+        }
+
+        @Override
+        public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+            InboundMessageLimiter.installIn(grpc, options, streamingPaths);
+            GrpcRequestFilter.installIn(grpc, pace.refusalMemory());
+            return new FairReadHandler(plaintext.newHandler(grpc), floods, System::nanoTime);
+        }
+
+        @Override
+        public void close() {
+            plaintext.close();
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.server.network;
 
+import dev.pharos.server.network.ListenerProtocols.HttpPipeline;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;

@@ -103,4 +103,38 @@ public record ListenOptions(
                 protocolTimeout,
                 shared);
     }
+
+    /**
+     * Keepalive rules for gRPC connections.
+     *
+     * @param minClientInterval shortest time between a client's pings; a client that violates it three times in a row is
+     *     disconnected with {@code too_many_pings}. Without an open call, only one ping in two hours is allowed
+     * @param serverInterval time without traffic after which the server pings; zero means never
+     * @param serverTimeout how long the server waits for the response to its ping
+     */
+    public record KeepAlive(
+            Duration minClientInterval, Duration serverInterval, Duration serverTimeout, IdlePings idlePings) {
+        /** Whether {@link #minClientInterval} also applies to clients without an open call. */
+        public enum IdlePings {
+            PERMITTED,
+            REFUSED
+        }
+
+        public static KeepAlive standard() {
+            return new KeepAlive(Duration.ofSeconds(5), Duration.ofHours(2), Duration.ofSeconds(20), IdlePings.REFUSED);
+        }
+    }
+
+    /** Socket options that let a listening socket share its address. */
+    public enum SocketReuse {
+        /**
+         * {@code SO_REUSEPORT}: several sockets may listen on the port, and the kernel distributes connections among them.
+         */
+        PORT,
+        /**
+         * {@code SO_REUSEADDR}: the address may still have closing connections of an earlier socket. On Unix systems this
+         * is always on.
+         */
+        ADDRESS
+    }
 }

@@ -2,6 +2,7 @@ package dev.pharos.server.network;
 
 import dev.pharos.server.network.tls.TlsAcceptor;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelPipeline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,5 +41,18 @@ public record ListenerProtocols(
         List<String> names = Stream.concat(http.map(present -> "http/1.1").stream(), grpc.map(present -> "h2").stream())
                 .toList();
         tls.ifPresent(acceptor -> acceptor.install(connection, names, timeout));
+    }
+
+    /**
+     * Installs the handlers of an HTTP/1.1 server, including its codec, at the end of a pipeline. Called on the event loop
+     * of the connection; data that was already read is delivered after it returns.
+     *
+     * <p>When the listener stops, it closes each connection through the whole pipeline, so a handler may delay the close
+     * until the current response is sent. Connections that are still open after the drain timeout are closed without asking
+     * the handlers.
+     */
+    @FunctionalInterface
+    public interface HttpPipeline {
+        void install(ChannelPipeline pipeline);
     }
 }

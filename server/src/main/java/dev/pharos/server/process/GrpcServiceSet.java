@@ -2,24 +2,34 @@ package dev.pharos.server.process;
 
 import dev.pharos.kvstore.activestore.ActiveStore;
 import dev.pharos.kvstore.backend.Backend;
+import dev.pharos.kvstore.backend.Backend.BackendClosedException;
 import dev.pharos.kvstore.backup.Backup;
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.lease.LeaseRenewals;
+import dev.pharos.kvstore.model.ChangeBatch;
+import dev.pharos.kvstore.model.ChangeBatch.ChangeBatchListener;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.AuthOperations;
 import dev.pharos.kvstore.operations.ClusterOperations;
 import dev.pharos.kvstore.operations.ClusterOperations.ReconfigurationMode;
 import dev.pharos.kvstore.operations.DowngradeOperations;
 import dev.pharos.kvstore.operations.KvOperations;
+import dev.pharos.kvstore.operations.LeaderClient;
 import dev.pharos.kvstore.operations.LeaderForwarder;
-import dev.pharos.kvstore.operations.LeaderTransfer;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.kvstore.operations.MaintenanceOperations;
+import dev.pharos.kvstore.operations.MaintenanceOperations.LeaderTransfer;
+import dev.pharos.kvstore.operations.MaintenanceOperations.StoreMaintenance;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.operations.PeerReachability;
+import dev.pharos.kvstore.operations.QueueClaims;
 import dev.pharos.kvstore.operations.QuotaEnforcer;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
 import dev.pharos.kvstore.operations.TurnWaits;
 import dev.pharos.kvstore.operations.WriteGate;
+import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
 import dev.pharos.runtime.budget.ChargedCall;
@@ -40,28 +50,44 @@ import dev.pharos.server.api.locks.ElectionService;
 import dev.pharos.server.api.locks.LocalKvClient;
 import dev.pharos.server.api.locks.LockService;
 import dev.pharos.server.api.locks.TurnService;
-import dev.pharos.server.cluster.peer.DowngradeRequestHandler;
 import dev.pharos.server.cluster.peer.HashKvRequestHandler;
 import dev.pharos.server.cluster.peer.LeaseRequestHandler;
 import dev.pharos.server.cluster.peer.PeerApiRouter;
+import dev.pharos.server.cluster.peer.PeerApiRouter.DowngradeRequestHandler;
+import dev.pharos.server.cluster.peer.PeerClient;
+import dev.pharos.server.cluster.peer.PeerClient.PeerRejectedException;
 import dev.pharos.server.cluster.peer.PromotionRequestHandler;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.config.resources.WorkerPools;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.observation.log.AuditLog;
+import dev.pharos.server.observation.usage.TrafficMeter;
+import dev.pharos.server.security.Authenticator;
 import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.Tenant;
+import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.time.Clock;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Creates and holds all gRPC services of a member, and the handlers for requests from peers. */
 public final class GrpcServiceSet implements AutoCloseable {
@@ -269,5 +295,157 @@ public final class GrpcServiceSet implements AutoCloseable {
     @Override
     public void close() {
         snapshots.close();
+    }
+
+    /** The calls that wait for a change of the store: watches, contenders for locks, and consumers of queues. */
+    public record WaitingCalls(WatchHub hub, TurnWaits turns, QueueClaims claims) implements ChangeBatchListener {
+        public WaitingCalls(WatchHub hub, Executor background) {
+            this(hub, new TurnWaits(background), new QueueClaims());
+        }
+
+        @Override
+        public void published(ChangeBatch batch) {
+            turns.published(batch);
+            claims.published(batch);
+            hub.published(batch);
+        }
+
+        @Override
+        public void restored(long revision) {
+            turns.restored(revision);
+            hub.restored(revision);
+        }
+    }
+
+    /**
+     * What the gRPC services of a member need beside its store: threads, memory, options, and access to the other members.
+     */
+    public record ServiceContext(
+            WorkerPools pools,
+            ComponentOptions componentOptions,
+            PeerReachability reachability,
+            PeerClient peers,
+            Authenticator authenticator,
+            FairBudget callMemory,
+            TenantQuotas quotas,
+            TrafficMeter traffic) {}
+
+    /** Hashes and defragments the current backend, which changes when a snapshot is installed. Thread-safe. */
+    private static final class BackendMaintenance implements StoreMaintenance {
+        private final ActiveStore store;
+        private final AtomicReference<@Nullable CompletableFuture<Void>> rewriting = new AtomicReference<>();
+
+        BackendMaintenance(ActiveStore store) {
+            this.store = store;
+        }
+
+        @Override
+        public int hash() {
+            return Backup.hash(store.backend());
+        }
+
+        @Override
+        public CompletionStage<Void> defragment() {
+            CompletableFuture<Void> own = new CompletableFuture<>();
+            CompletableFuture<Void> running = rewriting.compareAndExchange(null, own);
+            if (running != null) {
+                return running;
+            }
+            Thread thread = new Thread(() -> compactBackend(own), "rewrite-files");
+            thread.setDaemon(true);
+            thread.start();
+            return own;
+        }
+
+        /** Reads and writes continue during the defragmentation; closing the backend ends it. */
+        private void compactBackend(CompletableFuture<Void> done) {
+            try {
+                Failpoint.DEFRAG_BEFORE_COPY.hit();
+                store.backend().compactFully();
+            } catch (BackendClosedException stopping) {
+                // The server is closing. The next start uses the files as they are.
+                return;
+            } catch (RuntimeException failure) {
+                store.failed(failure);
+            } finally {
+                rewriting.set(null);
+                done.complete(null);
+            }
+        }
+    }
+
+    /** Sends requests to the leader over HTTP and maps its rejections to etcd's errors. Thread-safe. */
+    private static final class HttpLeaderClient implements LeaderClient {
+        private static final int NOT_FOUND = 404;
+        private static final int PRECONDITION_FAILED = 412;
+
+        private final PeerClient client;
+
+        public HttpLeaderClient(PeerClient client) {
+            this.client = client;
+        }
+
+        /** A lease that doesn't exist has a TTL of 0, which is not an error. */
+        @Override
+        public CompletionStage<LeaseKeepAliveResponse> renew(ClusterMember leader, long lease) {
+            return handleRejection(
+                    client.renew(leader, lease),
+                    rejection -> rejection.status() == NOT_FOUND
+                            ? CompletableFuture.completedFuture(
+                                    LeaseKeepAliveResponse.newBuilder().setID(lease).build())
+                            : CompletableFuture.failedFuture(rejection));
+        }
+
+        /** A leader of etcd doesn't know this request. */
+        @Override
+        public CompletionStage<List<Long>> renewAll(ClusterMember leader, List<Long> leases) {
+            return handleRejection(
+                    client.renewAll(leader, leases),
+                    rejection -> rejection.status() == NOT_FOUND
+                            ? CompletableFuture.completedFuture(
+                                    Collections.nCopies(leases.size(), LeaseOperations.RENEW_ALONE))
+                            : CompletableFuture.failedFuture(rejection));
+        }
+
+        @Override
+        public CompletionStage<LeaseTimeToLiveResponse> timeToLive(ClusterMember leader, LeaseTimeToLiveRequest request) {
+            return handleRejection(
+                    client.timeToLive(leader, request),
+                    rejection -> rejection.status() == NOT_FOUND
+                            ? CompletableFuture.completedFuture(LeaseTimeToLiveResponse.newBuilder()
+                                    .setID(request.getID())
+                                    .setTTL(-1)
+                                    .build())
+                            : CompletableFuture.failedFuture(rejection));
+        }
+
+        @Override
+        public CompletionStage<List<ClusterMember>> promote(ClusterMember leader, long learner, String token) {
+            return handleRejection(
+                    client.promote(leader, learner, token),
+                    rejection -> CompletableFuture.failedFuture(toPromotionError(rejection)));
+        }
+
+        private static RuntimeException toPromotionError(PeerRejectedException rejection) {
+            if (rejection.status() == NOT_FOUND) {
+                return new RequestRejectedException(EtcdError.MEMBER_NOT_FOUND);
+            }
+            if (rejection.status() == PRECONDITION_FAILED) {
+                boolean isReadiness = rejection.text().contains("in sync with leader");
+                return new RequestRejectedException(
+                        isReadiness ? EtcdError.LEARNER_NOT_READY : EtcdError.MEMBER_NOT_LEARNER);
+            }
+            return rejection;
+        }
+
+        private static <T> CompletionStage<T> handleRejection(
+                CompletionStage<T> request, Function<PeerRejectedException, CompletionStage<T>> onRejection) {
+            return request.exceptionallyCompose(failure -> {
+                Throwable cause = CompletionCause.of(failure);
+                return cause instanceof PeerRejectedException rejection
+                        ? onRejection.apply(rejection)
+                        : CompletableFuture.failedFuture(cause);
+            });
+        }
     }
 }

@@ -6,7 +6,7 @@ import dev.pharos.kvstore.datadir.ReceivedSnapshotFiles;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.server.cluster.peer.IncomingSnapshot;
 import dev.pharos.server.cluster.peer.OutgoingSnapshot;
-import dev.pharos.server.cluster.peer.SnapshotTransferPorts;
+import dev.pharos.server.cluster.peer.PeerNetwork.SnapshotTransferPorts;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 

@@ -9,6 +9,9 @@ import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.PasswordHashes;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.runtime.budget.TokenBucket;
+import dev.pharos.wire.error.EtcdError;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -21,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -159,5 +163,55 @@ final class PasswordVerifier implements AutoCloseable {
     public void close() {
         threads.shutdownNow();
         newPasswordThread.shutdownNow();
+    }
+
+    /**
+     * Limits the rate of failed logins per source, with a token bucket. An attempt is charged before its password is
+     * checked, so parallel guesses count too, and a success is refunded. Thread-safe.
+     */
+    private static final class LoginThrottle {
+        private static final Duration MAX_DELAY = Duration.ofSeconds(3);
+        private static final int MAX_SOURCES = 10_000;
+
+        private final int burst;
+        private final Duration interval;
+        private final LongSupplier nanoClock;
+
+        private final Cache<String, TokenBucket> buckets = Caffeine.newBuilder()
+                .maximumSize(MAX_SOURCES)
+                .executor(Runnable::run)
+                .build();
+
+        /** Allows {@code burst} failures at once, and then one per interval. */
+        LoginThrottle(int burst, Duration interval, LongSupplier nanoClock) {
+            this.burst = burst;
+            this.interval = interval;
+            this.nanoClock = nanoClock;
+        }
+
+        /**
+         * Charges an attempt, and returns how many nanoseconds it must wait.
+         *
+         * @throws RequestRejectedException if that would be too long; nothing is charged then
+         */
+        synchronized long charge(String source) {
+            long now = nanoClock.getAsLong();
+            TokenBucket bucket = buckets.get(source, first -> new TokenBucket(burst, (double) interval.toNanos(), now));
+            long delay = bucket.nanosUntil(1, now);
+            if (delay > MAX_DELAY.toNanos()) {
+                throw new RequestRejectedException(
+                        EtcdError.TOO_MANY_REQUESTS,
+                        "too many failed logins from this address; try again in a few seconds");
+            }
+            bucket.take(1, now);
+            return delay;
+        }
+
+        synchronized void refund(String source) {
+            TokenBucket bucket = buckets.getIfPresent(source);
+            if (bucket != null) {
+                bucket.take(-1, nanoClock.getAsLong());
+            }
+        }
     }
 }

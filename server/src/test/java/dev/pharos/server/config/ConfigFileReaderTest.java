@@ -2,6 +2,7 @@ package dev.pharos.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.server.config.FeatureGates.FeatureGate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

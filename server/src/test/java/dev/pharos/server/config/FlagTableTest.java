@@ -3,6 +3,7 @@ package dev.pharos.server.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.server.config.FeatureGates.FeatureGate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

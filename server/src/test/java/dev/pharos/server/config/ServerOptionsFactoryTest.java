@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.cluster.InitialCluster;
 import dev.pharos.kvstore.cluster.ServerUrl;
-import dev.pharos.server.config.BootstrapOptions.ClusterState;
 import dev.pharos.server.config.CompactionOptions.Retention;
-import dev.pharos.server.observation.log.LogFormat;
+import dev.pharos.server.config.FeatureGates.FeatureGate;
+import dev.pharos.server.config.SecurityOptions.TokenOptions;
+import dev.pharos.server.config.ServerOptions.BootstrapOptions.ClusterState;
+import dev.pharos.server.config.ServerOptions.RaftTiming;
+import dev.pharos.server.config.ServerOptions.ServiceOptions;
 import dev.pharos.server.observation.log.LogLevel;
-import dev.pharos.server.observation.log.LogRotation;
+import dev.pharos.server.observation.log.LogOptions.LogFormat;
+import dev.pharos.server.observation.log.LogOptions.LogRotation;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package dev.pharos.server.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.server.network.ProtocolSniffer.WriteConsolidationHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

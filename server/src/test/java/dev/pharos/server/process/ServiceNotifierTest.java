@@ -3,8 +3,8 @@ package dev.pharos.server.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.server.observation.log.LogFormat;
 import dev.pharos.server.observation.log.LogLevel;
+import dev.pharos.server.observation.log.LogOptions.LogFormat;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.testkit.selection.Prerequisites;
 import io.netty.bootstrap.Bootstrap;

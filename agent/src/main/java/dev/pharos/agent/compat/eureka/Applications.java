@@ -3,6 +3,7 @@ package dev.pharos.agent.compat.eureka;
 import dev.pharos.agent.compat.Front;
 import dev.pharos.agent.compat.GuardedView;
 import dev.pharos.agent.compat.User;
+import dev.pharos.agent.compat.eureka.EurekaInstance.EurekaStatus;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;

@@ -4,7 +4,9 @@ import static dev.pharos.agent.compat.RefusedException.require;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.gson.JsonPrimitive;
 import dev.pharos.agent.compat.AnswerCache;
+import dev.pharos.agent.compat.AnswerWriter;
 import dev.pharos.agent.compat.Front;
 import dev.pharos.agent.compat.GuardedView;
 import dev.pharos.agent.compat.JsonFields;
@@ -12,6 +14,7 @@ import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.agent.compat.User;
 import dev.pharos.agent.compat.eureka.Applications.Entry;
 import dev.pharos.agent.compat.eureka.Applications.State;
+import dev.pharos.agent.compat.eureka.EurekaInstance.EurekaStatus;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.ServiceInstance;
@@ -23,11 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Routes the requests of Eureka's API. Each caller sees the services that its user may read. */
@@ -254,5 +259,76 @@ public final class EurekaApi implements HttpService.Handler {
                         : instance.withStatus(status, isSet ? status : EurekaStatus.UNKNOWN)
                                 .with("lastDirtyTimestamp", Long.toString(Math.max(lastDirty, instance.lastDirty())))
                                 .with("actionType", "MODIFIED")));
+    }
+
+    /** Renders Eureka's answers from the texts of their instances. Thread-safe. */
+    private enum EurekaFormat {
+        JSON,
+        XML;
+
+        Reply instance(Entry entry) {
+            AnswerWriter text = new AnswerWriter();
+            text.write(this == JSON ? "{\"instance\":" + entry.json() + "}" : entry.xml());
+            return reply(text);
+        }
+
+        Reply application(List<Entry> entries) {
+            AnswerWriter text = new AnswerWriter();
+            text.write(this == JSON ? "{\"application\":" : "");
+            write(entries, text);
+            text.write(this == JSON ? "}" : "");
+            return reply(text);
+        }
+
+        /** @param counted all instances that the client should have afterwards */
+        Reply applications(Stream<Entry> listed, Stream<Entry> counted, long version) {
+            String hash = counted
+                    .collect(Collectors.groupingBy(entry -> entry.status.name(), TreeMap::new, Collectors.counting()))
+                    .entrySet()
+                    .stream()
+                    .map(count -> count.getKey() + "_" + count.getValue() + "_")
+                    .collect(Collectors.joining());
+            return AnswerWriter.renderTruncating(
+                    listed.toList(),
+                    entry -> entry.source.service(),
+                    entry -> (this == JSON ? entry.json() : entry.xml()).length(),
+                    entries -> applications(entries.stream(), hash, version));
+        }
+
+        private Reply applications(Stream<Entry> listed, String hash, long version) {
+            AnswerWriter text = new AnswerWriter();
+            text.write((this == JSON
+                            ? "{\"applications\":{\"versions__delta\":\"%d\",\"apps__hashcode\":\"%s\",\"application\":["
+                            : "<applications><versions__delta>%d</versions__delta><apps__hashcode>%s</apps__hashcode>")
+                    .formatted(version, hash));
+            String separator = "";
+            for (List<Entry> entries : listed.collect(
+                            Collectors.groupingBy(entry -> entry.app, TreeMap::new, Collectors.toList()))
+                    .values()) {
+                text.write(separator);
+                write(entries, text);
+                separator = this == JSON ? "," : "";
+            }
+            text.write(this == JSON ? "]}}" : "</applications>");
+            return reply(text);
+        }
+
+        private void write(List<Entry> entries, AnswerWriter text) {
+            JsonPrimitive name = new JsonPrimitive(entries.get(0).app);
+            if (this == JSON) {
+                text.writeAll(
+                        "{\"name\":" + name + ",\"instance\":[", entries.stream().map(Entry::json), ",", "]}");
+            } else {
+                text.writeAll(
+                        "<application>" + EurekaXml.write("name", name),
+                        entries.stream().map(Entry::xml),
+                        "",
+                        "</application>");
+            }
+        }
+
+        private Reply reply(AnswerWriter text) {
+            return text.toReply(this == JSON ? "application/json" : "application/xml");
+        }
     }
 }

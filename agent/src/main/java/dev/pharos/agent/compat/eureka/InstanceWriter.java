@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.agent.compat.User;
+import dev.pharos.agent.compat.eureka.EurekaInstance.EurekaStatus;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;

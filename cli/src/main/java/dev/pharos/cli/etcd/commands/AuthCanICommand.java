@@ -1,6 +1,7 @@
 package dev.pharos.cli.etcd.commands;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.cli.etcd.commands.RoleCommands.PermissionKeyArguments;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.RunningCommand;

@@ -1,10 +1,11 @@
 package dev.pharos.cli.etcd.commands;
 
-import dev.pharos.client.internal.Futures;
+import dev.pharos.cli.etcd.commands.UserCommands.UserArguments;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.ErrorText;
 import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.runtime.process.ExitCode;

@@ -1,13 +1,13 @@
 package dev.pharos.cli.etcd.commands;
 
-import dev.pharos.client.internal.Futures;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.ErrorText;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.cli.frame.output.EndpointResponse;
+import dev.pharos.cli.frame.output.ResponseFormat.EndpointResponse;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;

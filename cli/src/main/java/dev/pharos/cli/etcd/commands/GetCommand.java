@@ -1,8 +1,8 @@
 package dev.pharos.cli.etcd.commands;
 
-import dev.pharos.cli.frame.ErrorText;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
+import dev.pharos.cli.frame.ErrorText;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;

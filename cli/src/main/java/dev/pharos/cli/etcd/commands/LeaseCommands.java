@@ -1,12 +1,13 @@
 package dev.pharos.cli.etcd.commands;
 
-import dev.pharos.client.internal.Futures;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.ErrorText;
 import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.GoNumberParser;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.frame.output.KeyFormat.AttachedKeys;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
@@ -164,5 +165,35 @@ public final class LeaseCommands {
     private static LeaseKeepAliveResponse renew(RunningCommand command, long lease, Duration timeout)
             throws InterruptedException {
         return Futures.getResponse(command.client().rpc().leases().renew(lease, timeout));
+    }
+
+    /** Parses the arguments of lease commands. */
+    private static final class LeaseArguments {
+        private LeaseArguments() {}
+
+        /**
+         * The lease id in the only argument.
+         *
+         * @throws ExitException if it isn't a lease id; with this message if there isn't exactly one argument
+         */
+        static long leaseId(List<String> positional, String message) {
+            if (positional.size() != 1) {
+                throw ExitException.badArguments(message);
+            }
+            try {
+                return GoNumberParser.parseInt(positional.get(0), 16);
+            } catch (IllegalArgumentException wrong) {
+                throw ExitException.badArguments("bad lease ID arg (" + wrong.getMessage() + "), expecting ID in Hex");
+            }
+        }
+
+        /** @throws ExitException if the TTL isn't a number */
+        static long ttlSeconds(String word) {
+            try {
+                return GoNumberParser.parseInt(word, 10);
+            } catch (IllegalArgumentException wrong) {
+                throw ExitException.badArguments("bad TTL (" + wrong.getMessage() + ")");
+            }
+        }
     }
 }

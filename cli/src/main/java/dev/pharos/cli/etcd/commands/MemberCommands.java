@@ -3,6 +3,7 @@ package dev.pharos.cli.etcd.commands;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.GoNumberParser;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.frame.output.OutputBuffer;
@@ -18,6 +19,7 @@ import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberUpdateRequest;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The commands that begin with {@code member}. */
@@ -169,5 +171,58 @@ public final class MemberCommands {
         command.format()
                 .memberUpdated(
                         member, command.await(command.client().rpc().cluster().update(request, command.timeout())));
+    }
+
+    /** Parses and checks the flag {@code --peer-urls}. */
+    private static final class PeerUrlArguments {
+        private static final Pattern SCHEME = Pattern.compile("(https?|unixs?)://.*");
+        private static final Pattern HOST_AND_PORT = Pattern.compile("https?://[^/?#]*:[0-9]*(/.*)?");
+        private static final Pattern WITH_PATH = Pattern.compile("https?://[^/]*/.*");
+
+        private PeerUrlArguments() {}
+
+        /** @throws ExitException if there are no URLs, or one is invalid */
+        static List<String> parse(ParsedArguments arguments) {
+            List<String> urls =
+                    arguments.strings("peer-urls").stream().map(String::strip).toList();
+            if (urls.isEmpty()) {
+                throw ExitException.badArguments("member peer urls not provided");
+            }
+            urls.forEach(PeerUrlArguments::check);
+            return urls.stream().map(ByteText::toUnicode).toList();
+        }
+
+        private static void check(String url) {
+            if (!SCHEME.matcher(url).matches()) {
+                throw new ExitException(ExitCode.ERROR, "URL scheme must be http, https, unix, or unixs: " + url);
+            }
+            if (url.startsWith("http") && !HOST_AND_PORT.matcher(url).matches()) {
+                throw new ExitException(ExitCode.ERROR, "URL address does not have the form \"host:port\": " + url);
+            }
+            if (WITH_PATH.matcher(url).matches()) {
+                throw new ExitException(ExitCode.ERROR, "URL must not contain a path: " + url);
+            }
+        }
+    }
+
+    /** Parses the arguments of member commands. */
+    private static final class MemberArguments {
+        private MemberArguments() {}
+
+        /**
+         * The member id in the only argument.
+         *
+         * @throws ExitException if it isn't a member id; with this message if there isn't exactly one argument
+         */
+        static long memberId(List<String> positional, String message) {
+            if (positional.size() != 1) {
+                throw ExitException.badArguments(message);
+            }
+            try {
+                return GoNumberParser.parseUint(positional.get(0), 16);
+            } catch (IllegalArgumentException wrong) {
+                throw ExitException.badArguments("bad member ID arg (" + wrong.getMessage() + "), expecting ID in Hex");
+            }
+        }
     }
 }

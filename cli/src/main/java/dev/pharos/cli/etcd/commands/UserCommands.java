@@ -4,7 +4,10 @@ import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ParsedArguments;
+import dev.pharos.cli.frame.PasswordPrompt;
 import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.frame.StandardInputReader;
+import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.wire.proto.authpb.UserAddOptions;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleGetRequest;
@@ -191,5 +194,51 @@ public final class UserCommands {
                         positional.get(0),
                         positional.get(1),
                         command.await(command.client().rpc().auth().revokeRole(request, command.unlimited())));
+    }
+
+    /** Reads the password of a new user, or a new password. */
+    private static final class NewPasswordReader {
+        static final Flag INTERACTIVE_FLAG = new Flag(
+                "interactive",
+                Flag.NO_SHORTHAND,
+                Flag.ValueType.BOOL,
+                "true",
+                "read the password from the terminal; if false, from standard input");
+
+        private NewPasswordReader() {}
+
+        /** Asks twice for the password, or reads the first word of standard input. */
+        static String read(RunningCommand command, String user) {
+            if (!command.arguments().isTrue("interactive")) {
+                String line = new StandardInputReader(command).nextLineOrRest().strip();
+                int end = 0;
+                while (end < line.length() && !Character.isWhitespace(line.charAt(end))) {
+                    end++;
+                }
+                return line.substring(0, end);
+            }
+            String password = PasswordPrompt.ask(command, "Password of " + user + ": ");
+            if (password.isEmpty()) {
+                throw ExitException.badArguments("empty password");
+            }
+            String again = PasswordPrompt.ask(command, "Type password of " + user + " again for confirmation: ");
+            if (!password.equals(again)) {
+                throw ExitException.badArguments("given passwords are different");
+            }
+            return password;
+        }
+    }
+
+    /** Checks the arguments of commands for users and roles. */
+    static final class UserArguments {
+        private UserArguments() {}
+
+        /** @throws ExitException with this message unless there are exactly {@code count} arguments */
+        static List<String> requireCount(int count, List<String> positional, String message) {
+            if (positional.size() != count) {
+                throw ExitException.badArguments(message);
+            }
+            return positional;
+        }
     }
 }

@@ -1,26 +1,35 @@
 package dev.pharos.cli.etcd.commands;
 
 import dev.pharos.cli.etcd.commands.WatchArguments.WatchSpec;
+import dev.pharos.cli.frame.ArgumentParser;
+import dev.pharos.cli.frame.ArgumentParser.UsageException;
+import dev.pharos.cli.frame.ChildProcess;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.ErrorText;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.frame.ShellWords;
+import dev.pharos.cli.frame.StandardInputReader;
 import dev.pharos.client.internal.watch.WatchNotification;
 import dev.pharos.client.internal.watch.WatchQueue;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.GoStringLiterals;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.GoStatusText;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import dev.pharos.wire.proto.mvccpb.Event;
 import io.grpc.Status;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** {@code watch}: prints changes of keys as they happen. */
 public final class WatchCommand implements Command {
@@ -129,5 +138,134 @@ public final class WatchCommand implements Command {
         return reason.isEmpty()
                 ? EtcdError.FUTURE_REVISION.message()
                 : ByteText.ofUnicode(GoStatusText.of(Status.FAILED_PRECONDITION.withDescription(reason)));
+    }
+
+    /**
+     * {@code watch --interactive}: reads watch requests from standard input while earlier watches continue. The thread of
+     * the command reads the input, and a second thread prints the events.
+     */
+    private static final class InteractiveWatch {
+        private final WatchCommand watch;
+        private final RunningCommand command;
+        private final WatchQueue watchQueue;
+        private final Map<String, String> environment;
+
+        InteractiveWatch(WatchCommand watch, RunningCommand command, WatchQueue watchQueue) {
+            this.watch = watch;
+            this.command = command;
+            this.watchQueue = watchQueue;
+            this.environment = command.processContext().environment();
+        }
+
+        /** @throws ExitException at the end of the input */
+        void run() {
+            Thread showing = new Thread(this::showEvents, "show-events");
+            showing.setDaemon(true);
+            showing.start();
+            StandardInputReader lines = new StandardInputReader(command);
+            while (true) {
+                String line = lines.nextLine()
+                        .orElseThrow(
+                                () -> new ExitException(ExitCode.INVALID_INPUT, "error reading watch request line: EOF"));
+                execute(line);
+            }
+        }
+
+        private void showEvents() {
+            try {
+                while (true) {
+                    watch.show(command, watchQueue.take());
+                }
+            } catch (ExitException ended) {
+                command.abort(ended);
+            } catch (InterruptedException ended) {
+                // The program ends, and this thread holds nothing that needs cleanup.
+                return;
+            }
+        }
+
+        private void execute(String line) {
+            List<String> words = splitWords(line);
+            if (words.isEmpty()) {
+                printError("Invalid command: " + line + " (watch and progress supported)");
+                return;
+            }
+            switch (words.get(0)) {
+                case "watch" -> addWatch(line, words.subList(1, words.size()));
+                case "progress" -> watchQueue.requestProgress();
+                default -> printError("Invalid command " + line + " (only support watch)");
+            }
+        }
+
+        private static List<String> splitWords(String line) {
+            try {
+                return ShellWords.split(line);
+            } catch (IllegalArgumentException badEscape) {
+                throw new ExitException(ExitCode.INVALID_INPUT, String.valueOf(badEscape.getMessage()));
+            }
+        }
+
+        private void addWatch(String line, List<String> words) {
+            if (words.isEmpty()
+                    && environment.getOrDefault(WatchArguments.KEY_VARIABLE, "").isEmpty()) {
+                printError("Invalid command " + line + " (command type or key is not provided)");
+                return;
+            }
+            try {
+                watch.add(watchQueue, WatchArguments.parse(ArgumentParser.parse(WatchCommand.FLAGS, words), environment));
+            } catch (UsageException unknown) {
+                throw ExitException.badArguments(unknown.text());
+            } catch (IllegalArgumentException wrong) {
+                printError("Invalid command " + line + " (" + wrong.getMessage() + ")");
+            }
+        }
+
+        private void printError(String text) {
+            command.err().line(text).flush();
+        }
+    }
+
+    /** Runs a program for each event of a watch. */
+    private static final class EventCommand {
+        private final RunningCommand runningCommand;
+        private final List<String> command;
+
+        EventCommand(RunningCommand runningCommand, List<String> command) {
+            this.runningCommand = runningCommand;
+            this.command = command;
+        }
+
+        /**
+         * Runs the program for each event, one after the other.
+         *
+         * @throws ExitException if it fails
+         */
+        void run(WatchResponse response) throws InterruptedException {
+            for (Event event : response.getEventsList()) {
+                Map<String, String> variables = new LinkedHashMap<>();
+                variables.put(
+                        "ETCD_WATCH_REVISION", Long.toString(response.getHeader().getRevision()));
+                variables.put(
+                        "ETCD_WATCH_EVENT_TYPE", GoStringLiterals.quote(event.getType().name()));
+                variables.put(
+                        "ETCD_WATCH_KEY", GoStringLiterals.quote(ByteText.of(event.getKv().getKey())));
+                variables.put(
+                        "ETCD_WATCH_VALUE",
+                        GoStringLiterals.quote(ByteText.of(event.getKv().getValue())));
+                try {
+                    int status = ChildProcess.run(runningCommand, command, variables);
+                    if (status != 0) {
+                        throw ExitException.ofChildProcess(status);
+                    }
+                } catch (ExitException failed) {
+                    runningCommand.printDiagnostic("command " + commandText() + " error (" + failed.text() + ")");
+                    throw ExitException.silent(ExitCode.ERROR.number());
+                }
+            }
+        }
+
+        private String commandText() {
+            return command.stream().map(GoStringLiterals::quote).collect(Collectors.joining(" ", "[", "]"));
+        }
     }
 }

@@ -10,7 +10,7 @@ public interface EtcdutlCommand {
     /**
      * Runs the command.
      *
-     * @throws dev.pharos.cli.frame.UsageException if arguments are missing or don't fit
+     * @throws dev.pharos.cli.frame.ArgumentParser.UsageException if arguments are missing or don't fit
      * @throws dev.pharos.runtime.process.ExitException if the command fails
      */
     void run(ParsedArguments arguments, ToolContext context);

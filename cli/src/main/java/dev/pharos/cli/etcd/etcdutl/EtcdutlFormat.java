@@ -3,7 +3,7 @@ package dev.pharos.cli.etcd.etcdutl;
 import dev.pharos.cli.frame.output.BoxTable;
 import dev.pharos.cli.frame.output.JsonText;
 import dev.pharos.kvstore.mvcc.KeyValueHash;
-import dev.pharos.recovery.datadir.SnapshotStatus;
+import dev.pharos.recovery.datadir.SnapshotStatusReader.SnapshotStatus;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.EtcdNumberFormat;

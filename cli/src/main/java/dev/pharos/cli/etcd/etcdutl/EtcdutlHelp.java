@@ -1,7 +1,7 @@
 package dev.pharos.cli.etcd.etcdutl;
 
 import dev.pharos.cli.frame.Flag;
-import dev.pharos.cli.frame.FlagHelp;
+import dev.pharos.cli.frame.Flag.FlagHelp;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,10 +3,10 @@ package dev.pharos.cli.etcd.etcdutl;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.pharos.cli.frame.ArgumentParser;
+import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.cli.frame.CommandFinder.Found;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ParsedArguments;
-import dev.pharos.cli.frame.UsageException;
 import dev.pharos.recovery.datadir.ToolLog;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;

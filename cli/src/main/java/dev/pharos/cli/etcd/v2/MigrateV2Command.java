@@ -2,7 +2,7 @@ package dev.pharos.cli.etcd.v2;
 
 import dev.pharos.cli.etcd.v2.client.V2CallException;
 import dev.pharos.cli.etcd.v2.client.V2Client;
-import dev.pharos.cli.etcd.v2.client.V2ClientOptions;
+import dev.pharos.cli.etcd.v2.client.V2Client.V2ClientOptions;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;

@@ -1,12 +1,12 @@
 package dev.pharos.cli.etcd.v2;
 
-import dev.pharos.client.internal.Futures;
 import com.google.protobuf.ByteString;
 import dev.pharos.cli.etcd.commands.KeyRangeArguments;
 import dev.pharos.cli.etcd.commands.KeyRangeArguments.RawKeyRange;
 import dev.pharos.cli.frame.ErrorText;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.text.ByteText;

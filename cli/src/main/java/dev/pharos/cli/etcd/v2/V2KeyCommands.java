@@ -1,9 +1,9 @@
 package dev.pharos.cli.etcd.v2;
 
 import dev.pharos.cli.etcd.v2.client.V2CallException;
-import dev.pharos.cli.etcd.v2.client.V2KeysResult;
 import dev.pharos.cli.etcd.v2.client.V2NodeReader;
 import dev.pharos.cli.etcd.v2.client.V2Request;
+import dev.pharos.cli.etcd.v2.client.V2Response.V2KeysResult;
 import dev.pharos.cli.etcd.v2.client.V2ResponseNode;
 import dev.pharos.cli.etcd.v2.client.V2Watch;
 import dev.pharos.cli.frame.ChildProcess;

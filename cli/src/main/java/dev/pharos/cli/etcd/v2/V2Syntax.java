@@ -2,7 +2,7 @@ package dev.pharos.cli.etcd.v2;
 
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
-import dev.pharos.cli.frame.FlagHelp;
+import dev.pharos.cli.frame.Flag.FlagHelp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

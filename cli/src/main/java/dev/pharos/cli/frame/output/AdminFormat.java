@@ -1,5 +1,7 @@
 package dev.pharos.cli.frame.output;
 
+import dev.pharos.cli.frame.output.ResponseFormat.EndpointHealthResult;
+import dev.pharos.cli.frame.output.ResponseFormat.EndpointResponse;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthStatusResponse;
 import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest.DowngradeAction;

@@ -9,4 +9,13 @@ public interface NamedFormat {
     default UnsupportedFormatException unsupported() {
         return new UnsupportedFormatException(name());
     }
+
+    /** The output format doesn't support this response. */
+    final class UnsupportedFormatException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        UnsupportedFormatException(String format) {
+            super(format + " not supported as output format");
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.cli.frame.output;
 
+import dev.pharos.cli.frame.output.ResponseFormat.ByteDisplay;
 import java.util.Optional;
 
 /** Creates output formats by name. */

@@ -1,6 +1,9 @@
 package dev.pharos.cli.frame.output;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.cli.frame.output.ResponseFormat.ByteDisplay;
+import dev.pharos.cli.frame.output.ResponseFormat.EndpointHealthResult;
+import dev.pharos.cli.frame.output.ResponseFormat.EndpointResponse;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.ByteTextDuration;
 import dev.pharos.runtime.text.EtcdNumberFormat;

@@ -1,5 +1,7 @@
 package dev.pharos.cli.frame.output;
 
+import dev.pharos.cli.frame.output.ResponseFormat.EndpointHealthResult;
+import dev.pharos.cli.frame.output.ResponseFormat.EndpointResponse;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;

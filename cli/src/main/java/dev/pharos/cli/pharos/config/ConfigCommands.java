@@ -1,5 +1,9 @@
 package dev.pharos.cli.pharos.config;
 
+import com.github.difflib.DiffUtils;
+import com.github.difflib.UnifiedDiffUtils;
+import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
+import com.github.difflib.patch.Patch;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.pharos.cli.frame.Command;
@@ -21,9 +25,16 @@ import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.FileErrorText;
 import dev.pharos.runtime.text.TerminalText;
+import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -31,10 +42,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of {@code pharos config}. */
 public final class ConfigCommands {
@@ -437,5 +452,132 @@ public final class ConfigCommands {
         JsonArray array = new JsonArray();
         keys.forEach(array::add);
         return array;
+    }
+
+    /**
+     * A directory that stands for a folder of configuration. Hidden files, such as those of Git, never count.
+     *
+     * @param isAll whether all other files count, or only those in YAML, JSON and properties
+     */
+    private record LocalFiles(Path directory, ConfigFolder folder, boolean isAll) {
+        private static final int MAX_DEPTH = 50;
+
+        /** Returns whether a key is one that the directory can have. */
+        boolean covers(String key) {
+            String name = "/" + key.substring(folder.prefix().length());
+            return (isAll || ConfigFormat.of(key).isPresent())
+                    && !name.contains("/.")
+                    && !name.contains("//")
+                    && !name.endsWith("/")
+                    && !name.matches("(?s).*[\\\\\\p{Cntrl}].*");
+        }
+
+        /** Returns the contents by their keys. One that is too large is cut off after a byte too many. */
+        SortedMap<String, Bytes> read() throws IOException {
+            SortedMap<String, Bytes> files = new TreeMap<>();
+            Files.walkFileTree(directory, Set.of(FileVisitOption.FOLLOW_LINKS), MAX_DEPTH, new SimpleFileVisitor<>() {
+                @Override
+                public FileVisitResult preVisitDirectory(Path path, BasicFileAttributes attributes) {
+                    return !path.equals(directory) && path.getFileName().toString().startsWith(".")
+                            ? FileVisitResult.SKIP_SUBTREE
+                            : FileVisitResult.CONTINUE;
+                }
+
+                @Override
+                public FileVisitResult visitFile(Path path, BasicFileAttributes attributes) throws IOException {
+                    StringJoiner key = new StringJoiner("/", folder.prefix(), "");
+                    (path.equals(directory) ? path.getFileName() : directory.relativize(path))
+                            .forEach(part -> key.add(part.toString()));
+                    if (covers(key.toString()) && !attributes.isOther()) {
+                        // A pipeline would print whatever file of its machine a proposal links to.
+                        if (!isOwn(path)) {
+                            throw new IllegalStateException(path + " is a link that leads out of " + directory
+                                    + ", or to a hidden file; copy the file instead");
+                        }
+                        try (InputStream in = Files.newInputStream(path)) {
+                            files.put(key.toString(), Bytes.wrapUnsafe(in.readNBytes(ConfigState.MAX_FILE_BYTES + 1)));
+                        }
+                    }
+                    return FileVisitResult.CONTINUE;
+                }
+            });
+            return files;
+        }
+
+        /** Kubernetes mounts files as links into a directory whose name begins with two dots. */
+        private boolean isOwn(Path file) throws IOException {
+            Path real = file.toRealPath();
+            Path root = directory.toRealPath();
+            return real.startsWith(root) && !root.relativize(real).toString().matches("(?s)(.*[/\\\\])?\\.[^.].*");
+        }
+
+        /** Writes the file of a key that it {@link #covers}. */
+        void write(String key, Bytes content) throws IOException {
+            Path file = directory.resolve(key.substring(folder.prefix().length()));
+            Files.createDirectories(file.resolveSibling("."));
+            DurableFiles.replace(file, out -> out.write(content.toByteArray()));
+        }
+    }
+
+    /** The difference between two states of a folder. */
+    private record ConfigDiff(Map<String, Bytes> before, Map<String, Bytes> after) {
+        private static final int CONTEXT_LINES = 3;
+        private static final int MAX_LINES = 4000;
+
+        List<String> keys() {
+            return ConfigVersion.differences(before, after);
+        }
+
+        private String action(String key) {
+            return !before.containsKey(key) ? "added" : after.containsKey(key) ? "changed" : "deleted";
+        }
+
+        private static List<String> lines(@Nullable Bytes content) {
+            return content == null ? List.of() : content.toUtf8().lines().toList();
+        }
+
+        private String unified(String key) {
+            List<String> old = lines(before.get(key));
+            List<String> next = lines(after.get(key));
+            // The usual algorithm is easier to read, but needs quadratic memory.
+            Patch<String> patch = old.size() + next.size() < MAX_LINES
+                    ? DiffUtils.diff(old, next)
+                    : DiffUtils.diff(old, next, new MyersDiffWithLinearSpace<>());
+            List<String> hunks = UnifiedDiffUtils.generateUnifiedDiff("", "", old, patch, CONTEXT_LINES);
+            return hunks.stream()
+                    .skip(2)
+                    .map(line -> TerminalText.line(line.replace("\t", "    ").replace("\uFEFF", "")) + "\n")
+                    .collect(Collectors.joining());
+        }
+
+        String text() {
+            StringBuilder text = new StringBuilder();
+            for (String key : keys()) {
+                String hunks = unified(key);
+                text.append("=== " + TerminalText.line(key) + " (" + action(key)
+                                + (hunks.isEmpty() && action(key).equals("changed") ? ", only in the ends of lines" : "")
+                                + ")\n")
+                        .append(hunks);
+            }
+            Map<String, Long> counts = keys().stream().collect(Collectors.groupingBy(this::action, Collectors.counting()));
+            return counts.isEmpty()
+                    ? "There is no difference.\n"
+                    : text + "Files: " + counts.getOrDefault("added", 0L) + " added, " + counts.getOrDefault("changed", 0L)
+                            + " changed, " + counts.getOrDefault("deleted", 0L) + " deleted.\n";
+        }
+
+        JsonObject toJson() {
+            JsonArray changes = new JsonArray();
+            for (String key : keys()) {
+                JsonObject change = new JsonObject();
+                change.addProperty("key", key);
+                change.addProperty("action", action(key));
+                change.addProperty("diff", unified(key));
+                changes.add(change);
+            }
+            JsonObject json = new JsonObject();
+            json.add("changes", changes);
+            return json;
+        }
     }
 }

@@ -7,7 +7,7 @@ import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.BackendException;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.DataDirContent;
-import dev.pharos.raft.storage.LogContent;
+import dev.pharos.raft.storage.WalRecovery.LogContent;
 import dev.pharos.raft.storage.disk.DiskLock;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
 import dev.pharos.raft.storage.disk.StorageException;

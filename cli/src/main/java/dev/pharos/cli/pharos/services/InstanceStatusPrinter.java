@@ -1,5 +1,6 @@
 package dev.pharos.cli.pharos.services;
 
+import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -3,6 +3,8 @@ package dev.pharos.cli.pharos.services;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.services.RegistryReader.FollowerSummary;
+import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

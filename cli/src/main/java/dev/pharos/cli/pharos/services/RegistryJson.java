@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
 import dev.pharos.client.lease.LeaseInfo;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.ServiceInstance;

@@ -12,8 +12,12 @@ import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.ServiceSettings;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,5 +95,46 @@ public final class RegistryReader {
         ParsedValue<ServiceSettings> settings =
                 ParsedValue.of(text, pair -> DiscoveryJsonCodec.decodeSettings(pair.value()));
         return new ServiceRecord(name, settings.value().orElse(ServiceSettings.EMPTY), settings.problem(), records);
+    }
+
+    /**
+     * A service as stored in the registry.
+     *
+     * @param recordsById the instances, including absent ones that only have an override
+     * @param problem why the settings are unreadable; empty if they are readable
+     */
+    record ServiceRecord(
+            String name, ServiceSettings settings, String problem, SortedMap<String, InstanceRecord> recordsById) {
+        public Collection<InstanceRecord> records() {
+            return recordsById.values();
+        }
+
+        /** The registered instances with readable values. */
+        public List<ServiceInstance> instances() {
+            return records().stream().flatMap(one -> one.instance().stream()).toList();
+        }
+
+        public int available() {
+            return (int) instances().stream().filter(ServiceInstance::isAvailable).count();
+        }
+
+        /** The number of instances in each state, from up to worse ones. */
+        public Map<InstanceStatus, Integer> states() {
+            Map<InstanceStatus, Integer> states = new EnumMap<>(InstanceStatus.class);
+            instances().forEach(instance -> states.merge(instance.status(), 1, Integer::sum));
+            return states;
+        }
+    }
+
+    /**
+     * A summary of the programs that follow a service and acknowledge changes.
+     *
+     * @param minRevision the latest revision that all of them have acknowledged
+     * @param holdingCount how many of them keep instances that the registry lost, because too many were lost at once
+     */
+    record FollowerSummary(long count, long minRevision, long holdingCount) {
+        public String text() {
+            return holdingCount + " of " + count + " programs that follow it keep instances that the registry has lost";
+        }
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.cli.pharos.services;
 
+import dev.pharos.cli.pharos.services.RegistryReader.FollowerSummary;
+import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.runtime.text.AlignedColumns;
 import java.util.Collection;

@@ -3,6 +3,7 @@ package dev.pharos.cli.pharos.services;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
 import dev.pharos.formats.registry.FailoverPolicy;
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.runtime.process.ExitException;

@@ -1,11 +1,12 @@
 package dev.pharos.cli.pharos.services;
 
-import dev.pharos.recovery.backup.ClusterAccess;
 import com.google.gson.JsonElement;
 import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.PasswordPrompt;
 import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.services.RegistryReader.FollowerSummary;
+import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
 import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.TlsOptions;
@@ -14,6 +15,7 @@ import dev.pharos.discovery.admin.DiscoveryAdmin;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
+import dev.pharos.recovery.backup.ClusterAccess;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;

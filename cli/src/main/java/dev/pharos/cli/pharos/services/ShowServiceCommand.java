@@ -4,6 +4,8 @@ import com.google.gson.JsonObject;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.services.RegistryReader.FollowerSummary;
+import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
 import java.time.Instant;
 import java.util.List;
 

@@ -2,9 +2,9 @@ package dev.pharos.cli.etcd.v2;
 
 import dev.pharos.cli.etcd.v2.client.V2CallException;
 import dev.pharos.cli.etcd.v2.client.V2Client;
-import dev.pharos.cli.etcd.v2.client.V2ClientOptions;
-import dev.pharos.cli.etcd.v2.client.V2KeysResult;
+import dev.pharos.cli.etcd.v2.client.V2Client.V2ClientOptions;
 import dev.pharos.cli.etcd.v2.client.V2Request;
+import dev.pharos.cli.etcd.v2.client.V2Response.V2KeysResult;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;

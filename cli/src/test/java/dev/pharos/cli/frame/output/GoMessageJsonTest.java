@@ -3,7 +3,8 @@ package dev.pharos.cli.frame.output;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.cli.frame.output.GoMessageJson.Ids;
+import dev.pharos.cli.frame.output.JsonFormat.GoMessageJson;
+import dev.pharos.cli.frame.output.JsonFormat.GoMessageJson.Ids;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.kvstore.backend.Backend;
-import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backend.RowBatch;
 import dev.pharos.kvstore.datadir.DataDir;

@@ -1,32 +1,59 @@
 package dev.pharos.client.internal.channel;
 
+import dev.pharos.client.internal.Futures.TransportThread;
 import dev.pharos.client.internal.IncompatibleLibraryError;
 import dev.pharos.client.internal.channel.ConnectionAcquisition.AuthenticatedConnection;
+import dev.pharos.client.internal.channel.ConnectionOptions.Login;
 import dev.pharos.client.internal.failover.ActiveEndpoint;
-import dev.pharos.client.internal.failover.FailoverContext;
+import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
 import dev.pharos.client.internal.failover.RankedEndpoints;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CallHeaders;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.EventLoopShutdown;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
+import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
+import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
+import dev.pharos.wire.proto.etcdserverpb.Compare;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.RequestOp;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -345,6 +372,242 @@ public final class ClusterChannel implements AutoCloseable {
             parent.get().children.remove(this);
         } else {
             EventLoopShutdown.begin(eventLoops);
+        }
+    }
+
+    /**
+     * Logs in when a token is first needed and shares the token among all calls. Calls that need a token during a login
+     * wait for that login. Thread-safe.
+     */
+    static final class AuthTokenCache {
+        private final Optional<Login> credentials;
+        private final Function<AuthenticateRequest, CompletableFuture<AuthenticateResponse>> login;
+
+        /** The current token or the login in progress; null before the first login. */
+        private @Nullable CompletableFuture<AuthToken> current;
+
+        /** Tried first, because servers slow down clients that send wrong passwords. */
+        private volatile String acceptedPassword = "";
+
+        /** @param login sends the login request; its future may only fail with a {@link CallFailedException} */
+        AuthTokenCache(
+                Optional<Login> credentials, Function<AuthenticateRequest, CompletableFuture<AuthenticateResponse>> login) {
+            this.credentials = credentials;
+            this.login = login;
+        }
+
+        synchronized CompletableFuture<AuthToken> get() {
+            CompletableFuture<AuthToken> cached = current;
+            if (cached == null || cached.isCompletedExceptionally()) {
+                cached = fetch().thenApply(AuthToken::new);
+                current = cached;
+            }
+            return cached;
+        }
+
+        private CompletableFuture<Optional<String>> fetch() {
+            if (credentials.isEmpty()) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+            Login given = credentials.get();
+            try {
+                List<String> secrets = given.secrets().get();
+                return given.user()
+                        .map(user -> logIn(user, inTryingOrder(secrets)).exceptionally(AuthTokenCache::emptyIfAuthDisabled))
+                        .orElseGet(() -> CompletableFuture.completedFuture(Optional.of(secrets.get(0))));
+            } catch (IllegalArgumentException unreadable) {
+                // The file may be in the middle of being replaced, so watches and leases must try again.
+                return CompletableFuture.failedFuture(CallFailedException.of(
+                        Status.UNAVAILABLE.withDescription(unreadable.getMessage()),
+                        CallFailedException.Outcome.NOT_APPLIED));
+            }
+        }
+
+        /** The first one is repeated, because the password may change between two attempts. */
+        private List<String> inTryingOrder(List<String> passwords) {
+            int first = Math.max(0, passwords.indexOf(acceptedPassword));
+            return passwords.size() == 1
+                    ? passwords
+                    : List.of(passwords.get(first), passwords.get(1 - first), passwords.get(first));
+        }
+
+        private CompletableFuture<Optional<String>> logIn(String user, List<String> passwords) {
+            String password = passwords.get(0);
+            return login.apply(AuthenticateRequest.newBuilder()
+                            .setName(user)
+                            .setPassword(password)
+                            .build())
+                    .thenApply(answer -> {
+                        acceptedPassword = password;
+                        return Optional.of(answer.getToken());
+                    })
+                    .exceptionallyCompose(failure -> passwords.size() > 1
+                                    && CompletionCause.of(failure) instanceof CallFailedException refused
+                                    && refused.is(EtcdError.AUTH_FAILED)
+                            ? logIn(user, passwords.subList(1, passwords.size()))
+                            : CompletableFuture.failedFuture(failure));
+        }
+
+        private static Optional<String> emptyIfAuthDisabled(Throwable thrown) {
+            Throwable failure = CompletionCause.of(thrown);
+            if (failure instanceof CallFailedException callFailure && callFailure.is(EtcdError.AUTH_NOT_ENABLED)) {
+                return Optional.empty();
+            }
+            throw new CompletionException(failure);
+        }
+
+        /**
+         * Discards a token that a server rejected, so that the next call logs in again. Does nothing if there is a newer
+         * one.
+         *
+         * @return whether a new token can be obtained, so that the call is worth repeating
+         */
+        synchronized boolean invalidate(AuthToken rejected) {
+            CompletableFuture<AuthToken> cached = current;
+            if (cached != null && cached.isDone() && !cached.isCompletedExceptionally() && cached.join() == rejected) {
+                current = null;
+            }
+            return credentials.filter(Login::isRenewable).isPresent();
+        }
+    }
+
+    /**
+     * Updates the endpoints from the cluster's member list at a fixed interval. Starts when the client is first used. If a
+     * request fails or returns no usable endpoint, the known ones are kept.
+     */
+    // The ignored futures belong to scheduled tasks and to the last stages of chains.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private static final class MemberSync {
+        private static final MemberListRequest REQUEST =
+                MemberListRequest.newBuilder().setLinearizable(true).build();
+
+        private final ClusterChannel channel;
+        private final AdvertisedUrlFilter urlFilter;
+        private final Duration interval;
+        private final Duration timeout;
+        private final AtomicBoolean started = new AtomicBoolean();
+
+        MemberSync(ClusterChannel channel, AdvertisedUrlFilter urlFilter, Duration interval, Duration timeout) {
+            this.channel = channel;
+            this.urlFilter = urlFilter;
+            this.interval = interval;
+            this.timeout = timeout;
+        }
+
+        void start() {
+            if (!started.get() && started.compareAndSet(false, true)) {
+                channel.eventLoop().execute(this::sync);
+            }
+        }
+
+        private void sync() {
+            channel.call(RpcRequest.idempotent(ClusterGrpc.getMemberListMethod(), REQUEST, timeout))
+                    .whenCompleteAsync(
+                            (answer, failure) -> {
+                                if (answer != null) {
+                                    update(answer);
+                                }
+                                scheduleNext();
+                            },
+                            channel.eventLoop());
+        }
+
+        private void update(MemberListResponse answer) {
+            List<Endpoint> members = urlFilter.filter(answer.getMembersList());
+            if (!members.isEmpty()) {
+                channel.activeEndpoint().updateMembers(members);
+            }
+        }
+
+        /** The interval varies by 10 %, so that clients that started together spread out. */
+        private void scheduleNext() {
+            long millis = interval.toMillis();
+            long delay = millis - millis / 10 + ThreadLocalRandom.current().nextLong(millis / 5 + 1);
+            channel.eventLoop().schedule(this::sync, delay, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Creates the client's event loop: one daemon thread that does all network I/O and runs all timers. */
+    private static final class EventLoopFactory {
+        private EventLoopFactory() {}
+
+        // The replacement doesn't exist in Netty 4.1, which many applications use.
+        @SuppressWarnings("deprecation")
+        static EventLoopGroup create() {
+            return new NioEventLoopGroup(1, new EventLoopThreadFactory());
+        }
+
+        private static final class EventLoopThreadFactory extends DefaultThreadFactory {
+            EventLoopThreadFactory() {
+                super("pharos-client", true);
+            }
+
+            @Override
+            protected Thread newThread(Runnable task, String name) {
+                return new EventLoopThread(task, name);
+            }
+        }
+
+        private static final class EventLoopThread extends FastThreadLocalThread implements TransportThread {
+            EventLoopThread(Runnable task, String name) {
+                super(task, name);
+            }
+        }
+    }
+
+    /** Describes a request for error messages: the method and the keys, but no values. */
+    private static final class RequestText {
+        private static final int MAX_KEYS = 4;
+
+        private RequestText() {}
+
+        static String of(RpcRequest<?, ?> request) {
+            List<KeyRange> keys =
+                    keys(request.request()).distinct().limit(MAX_KEYS + 1).toList();
+            String keyList = keys.stream().limit(MAX_KEYS).map(KeyRange::toString).collect(Collectors.joining(", "));
+            return method(String.valueOf(request.method().getBareMethodName()))
+                    + (request.request() instanceof TxnRequest && !keys.isEmpty() ? " on" : "")
+                    + (keys.isEmpty() ? "" : " " + keyList)
+                    + (keys.size() > MAX_KEYS ? " and more" : "");
+        }
+
+        /** Converts {@code LeaseGrant} to {@code lease grant}. */
+        private static String method(String name) {
+            return name.equals("Range")
+                    ? "get"
+                    : name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+        }
+
+        private static Stream<KeyRange> keys(Object request) {
+            if (request instanceof RangeRequest get) {
+                return Stream.of(KeyRange.from(get.getKey(), get.getRangeEnd()));
+            }
+            if (request instanceof PutRequest put) {
+                return Stream.of(KeyRange.single(Bytes.fromByteString(put.getKey())));
+            }
+            if (request instanceof DeleteRangeRequest delete) {
+                return Stream.of(KeyRange.from(delete.getKey(), delete.getRangeEnd()));
+            }
+            if (request instanceof TxnRequest txn) {
+                Stream<KeyRange> conditions = txn.getCompareList().stream().map(RequestText::keys);
+                Stream<RequestOp> operations = Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream());
+                return Stream.concat(conditions, operations.flatMap(RequestText::keys));
+            }
+            return Stream.empty();
+        }
+
+        private static KeyRange keys(Compare condition) {
+            return KeyRange.from(condition.getKey(), condition.getRangeEnd());
+        }
+
+        private static Stream<KeyRange> keys(RequestOp operation) {
+            return switch (operation.getRequestCase()) {
+                case REQUEST_RANGE -> keys(operation.getRequestRange());
+                case REQUEST_PUT -> keys(operation.getRequestPut());
+                case REQUEST_DELETE_RANGE -> keys(operation.getRequestDeleteRange());
+                case REQUEST_TXN -> keys(operation.getRequestTxn());
+                case REQUEST_NOT_SET -> Stream.empty();
+            };
         }
     }
 }

@@ -1,8 +1,8 @@
 package dev.pharos.client.internal.channel;
 
-import dev.pharos.client.internal.failover.FailoverContext;
+import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
+import dev.pharos.client.internal.failover.ActiveEndpoint.TrackedCall;
 import dev.pharos.client.internal.failover.ResponseTimer;
-import dev.pharos.client.internal.failover.TrackedCall;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CallHeaders;

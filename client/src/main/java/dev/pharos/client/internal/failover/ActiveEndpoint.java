@@ -2,14 +2,19 @@ package dev.pharos.client.internal.failover;
 
 import dev.pharos.client.internal.failover.EndpointSearch.Requirement;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -289,5 +294,44 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
                 endSearchIfIdle();
             }
         }
+    }
+
+    /**
+     * What failover depends on: a scheduler, a clock, a random source and a setting.
+     *
+     * @param scheduler runs its tasks one after the other
+     * @param nanoClock the time as {@link System#nanoTime} returns it
+     * @param failbackInterval after which time, varied by up to 50 %, a client tries to return to its preferred member
+     */
+    public record FailoverContext(
+            ScheduledExecutorService scheduler, LongSupplier nanoClock, RandomGenerator random, Duration failbackInterval) {
+
+        /** Creates the backoff for calls and connections. It finds a server within a second after the server is back. */
+        public static ExponentialBackoff newBackoff() {
+            return new ExponentialBackoff(Duration.ofMillis(30), Duration.ofMillis(960));
+        }
+    }
+
+    /** A call or stream in progress that can be moved to another member. Called on the scheduler's thread. */
+    public interface TrackedCall<M extends MemberConnection> {
+        /** Measures the time until the next response. */
+        ResponseTimer timer();
+
+        /**
+         * Called when the response is overdue and another member has passed a health check. Continues there if possible.
+         */
+        void moveTo(M member);
+
+        /**
+         * Called when the active member has changed. Moves there if an interruption does no harm, unless it runs on that
+         * connection already.
+         */
+        void onActiveEndpointChanged(M active);
+
+        /** Called at each check while the call is open: at least once, unless it ends within a quarter of a second. */
+        default void onStillOpen() {}
+
+        /** Fails the call because the client was closed. */
+        void abort();
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.client.internal.failover;
 
+import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import java.util.ArrayList;
 import java.util.List;

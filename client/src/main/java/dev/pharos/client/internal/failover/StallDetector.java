@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.failover;
 
+import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
+import dev.pharos.client.internal.failover.ActiveEndpoint.TrackedCall;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;

@@ -7,6 +7,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.Requests;
 import dev.pharos.client.TlsOptions;
 import dev.pharos.client.TlsOptions.Verification;
+import dev.pharos.client.internal.channel.ConnectionFactory.ReloadingSslContext;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.testkit.tls.TestCertificate;
 import dev.pharos.wire.internal.tls.ClientTls;

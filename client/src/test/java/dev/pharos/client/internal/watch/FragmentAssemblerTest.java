@@ -2,6 +2,7 @@ package dev.pharos.client.internal.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.client.internal.watch.StreamWatch.FragmentAssembler;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.proto.mvccpb.KeyValue;

@@ -1,8 +1,8 @@
 package dev.pharos.formats.internal;
 
-import dev.pharos.wire.error.ErrorExplanation;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.value.Bytes;
 import io.grpc.Status;

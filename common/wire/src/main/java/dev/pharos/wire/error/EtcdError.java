@@ -231,4 +231,12 @@ public enum EtcdError {
         SENT_AS_UNKNOWN,
         NEW_TOKEN
     }
+
+    /**
+     * The gRPC code that older servers send for an error, and the last release line that does, such as {@code 3.5}.
+     *
+     * @hidden
+     */
+    @Internal
+    public record FormerCode(Status.Code code, String lastRelease) {}
 }

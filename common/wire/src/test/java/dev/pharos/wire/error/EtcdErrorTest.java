@@ -3,6 +3,7 @@ package dev.pharos.wire.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.wire.contract.ContractTable;
+import dev.pharos.wire.error.EtcdError.FormerCode;
 import io.grpc.Status;
 import java.util.Arrays;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.pharos.raft.scenario.command;
 
 import dev.pharos.raft.codec.MembershipChangeCodec;
-import dev.pharos.raft.core.ProposalOutcome;
-import dev.pharos.raft.core.ProposalOutcome.Appended;
-import dev.pharos.raft.core.ProposalOutcome.Forwarded;
-import dev.pharos.raft.core.ProposalOutcome.Refused;
+import dev.pharos.raft.core.RaftCore.ProposalOutcome;
+import dev.pharos.raft.core.RaftCore.ProposalOutcome.Appended;
+import dev.pharos.raft.core.RaftCore.ProposalOutcome.Forwarded;
+import dev.pharos.raft.core.RaftCore.ProposalOutcome.Refused;
 import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Proposal;

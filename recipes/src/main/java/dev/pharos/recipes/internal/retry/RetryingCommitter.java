@@ -4,18 +4,34 @@ import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.CallOutcomeUnknownException;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.client.watch.WatchBatch;
+import dev.pharos.client.watch.WatchBatch.Origin;
+import dev.pharos.client.watch.WatchEvent;
+import dev.pharos.client.watch.WatchListener;
+import dev.pharos.client.watch.WatchOptions;
+import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.pharospb.AddRequest;
 import dev.pharos.wire.proto.pharospb.AddResponse;
 import dev.pharos.wire.value.Bytes;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
@@ -118,5 +134,183 @@ public final class RetryingCommitter {
         return new NonIdempotentCommit<>(
                         client, Optional.empty(), fence -> client.kv().async().send(txn), RetryingCommitter::appliedAt)
                 .start();
+    }
+
+    /**
+     * A unique value that is written together with a transaction, so that the transaction can be recognised later.
+     *
+     * @param value unique to this transaction
+     * @param sinceRevision a revision of the store before the transaction
+     */
+    private record IdempotencyToken(Bytes key, Bytes value, long sinceRevision) {
+        /** The first digit selects one of sixteen keys, so that a search doesn't read the tokens of all writers. */
+        static IdempotencyToken create(long revision) {
+            String number = UUID.randomUUID().toString();
+            return new IdempotencyToken(
+                    Bytes.fromUtf8(RetryingCommitter.SHARED_PREFIX + number.charAt(0)), Bytes.fromUtf8(number), revision);
+        }
+
+        Put put() {
+            return Put.of(key, value);
+        }
+
+        /** Returns the revision at which the transaction was applied; empty if it hasn't been applied by now. */
+        CompletableFuture<Optional<Long>> findRevision(Client client) {
+            return client.kv().async().get(Get.key(key)).thenCompose(response -> {
+                Optional<KeyValue> latest = response.first().filter(pair -> pair.modRevision() > sinceRevision);
+                if (latest.isEmpty() || latest.get().value().equals(value)) {
+                    return CompletableFuture.completedFuture(latest.map(KeyValue::modRevision));
+                }
+                return TokenHistorySearch.search(this, latest.get().modRevision(), client);
+            });
+        }
+    }
+
+    /**
+     * Commits one write that must not be applied twice. One request is in flight at a time; each step hands the
+     * fields over to the next.
+     */
+    // The futures of the last callbacks in a chain are ignored.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private static final class NonIdempotentCommit<R> {
+        private static final Duration MAX_DELAY = Duration.ofMillis(500);
+
+        private final Client client;
+        private final Executor executor;
+        private final Function<WriteFence, CompletableFuture<R>> request;
+        private final LongFunction<CompletableFuture<R>> resultAt;
+        private final Optional<IdempotencyToken> token;
+        private final WriteFence fence;
+        private final CompletableFuture<R> response = new CompletableFuture<>();
+        private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
+        private final BooleanSupplier mayRetry = Timeouts.notExpired(RetryingCommitter.TIMEOUT);
+
+        /** Whether an attempt ended with an unknown outcome, so that the transaction may have been applied. */
+        private boolean ambiguous;
+
+        /**
+         * Prepares the commit.
+         *
+         * @param request sends the write. With a token, it must include that, and must go through the fence
+         * @param resultAt returns the result of a write that was applied at a revision, but whose response was lost
+         */
+        NonIdempotentCommit(
+                Client client,
+                Optional<IdempotencyToken> token,
+                Function<WriteFence, CompletableFuture<R>> request,
+                LongFunction<CompletableFuture<R>> resultAt) {
+            this.client = client;
+            this.executor = client.dispatcher().serialExecutor();
+            this.request = request;
+            this.resultAt = resultAt;
+            this.token = token;
+            this.fence = WriteFence.withoutSession(
+                    client, token.map(IdempotencyToken::sinceRevision).orElse(0L));
+        }
+
+        CompletableFuture<R> start() {
+            send();
+            return response;
+        }
+
+        private void send() {
+            if (response.isDone()) {
+                return;
+            }
+            client.dispatcher().dispatch(request.apply(fence)).whenComplete((result, failure) -> {
+                if (failure == null) {
+                    response.complete(result);
+                } else {
+                    handleFailure(CompletionCause.of(failure));
+                }
+            });
+        }
+
+        private void handleFailure(Throwable cause) {
+            ambiguous |= cause instanceof CallOutcomeUnknownException;
+            boolean isUnresolvable = ambiguous && token.isEmpty();
+            if (!isUnresolvable
+                    && !response.isDone()
+                    && cause instanceof CallFailedException call
+                    && call.isTransient()
+                    && mayRetry.getAsBoolean()) {
+                Runnable next = ambiguous ? this::findToken : this::send;
+                backoff.after(call).thenRunAsync(next, executor);
+            } else {
+                fence.settleEventually();
+                response.completeExceptionally(ambiguous ? RetryingCall.toUnknownOutcome(cause) : cause);
+            }
+        }
+
+        /** Once the fence is settled, the token shows for certain whether the transaction was applied. */
+        private void findToken() {
+            client.dispatcher()
+                    .dispatch(fence.settle())
+                    .thenCompose(settled -> token.orElseThrow().findRevision(client))
+                    .thenCompose(revision -> revision.isPresent()
+                            ? resultAt.apply(revision.get()).thenApply(Optional::of)
+                            : CompletableFuture.completedFuture(Optional.<R>empty()))
+                    .whenComplete((found, failure) -> {
+                        if (failure != null) {
+                            handleFailure(CompletionCause.of(failure));
+                        } else if (found.isPresent()) {
+                            response.complete(found.get());
+                        } else {
+                            ambiguous = false;
+                            send();
+                        }
+                    });
+        }
+    }
+
+    /** Searches the history of a key for a token that others have overwritten since. */
+    // The futures of the last callbacks in a chain are ignored.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private static final class TokenHistorySearch implements WatchListener {
+        private final IdempotencyToken token;
+        private final long lastRevision;
+        private final CompletableFuture<Optional<Long>> result = new CompletableFuture<>();
+
+        private TokenHistorySearch(IdempotencyToken token, long lastRevision) {
+            this.token = token;
+            this.lastRevision = lastRevision;
+        }
+
+        /**
+         * Returns the revision at which the token was written; empty if it never was.
+         *
+         * @param lastRevision the search ends at this revision of the key
+         */
+        static CompletableFuture<Optional<Long>> search(IdempotencyToken token, long lastRevision, Client client) {
+            TokenHistorySearch search = new TokenHistorySearch(token, lastRevision);
+            Watcher watcher =
+                    client.watchAsync(WatchOptions.key(token.key()).fromRevision(token.sinceRevision() + 1), search);
+            search.result.whenComplete((revision, failure) -> watcher.close());
+            return search.result;
+        }
+
+        @Override
+        public void onEvents(WatchBatch batch) {
+            if (batch.origin() != Origin.EVENTS) {
+                result.completeExceptionally(unknown("the history of the store was compacted"));
+            }
+            for (WatchEvent event : batch.events()) {
+                if (event.isPut() && event.keyValue().value().equals(token.value())) {
+                    result.complete(Optional.of(event.keyValue().modRevision()));
+                } else if (event.keyValue().modRevision() >= lastRevision) {
+                    result.complete(Optional.empty());
+                }
+            }
+        }
+
+        @Override
+        public void onEnd(CallFailedException reason) {
+            result.completeExceptionally(unknown("the history of the store cannot be read: " + reason.description()));
+        }
+
+        /** An unknown outcome that isn't transient: another search would fail, too. */
+        private static CallFailedException unknown(String reason) {
+            return CallFailedException.of(Status.OUT_OF_RANGE.withDescription(reason), Outcome.UNKNOWN);
+        }
     }
 }

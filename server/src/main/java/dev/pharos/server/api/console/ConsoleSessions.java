@@ -11,7 +11,7 @@ import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.runtime.text.JsonBuilder;
-import dev.pharos.server.api.console.page.PageException;
+import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.network.http.BodyAggregator;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;

@@ -3,7 +3,7 @@ package dev.pharos.server.api.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.runtime.text.JsonBuilder;
-import dev.pharos.server.api.console.page.PageException;
+import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.wire.internal.FairBudget;

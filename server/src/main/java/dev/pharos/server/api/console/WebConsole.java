@@ -1,15 +1,25 @@
 package dev.pharos.server.api.console;
 
+import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.server.api.console.page.PageRenderer;
+import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.security.Authenticator;
+import dev.pharos.server.security.ClientCredentials;
+import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
+import dev.pharos.wire.proto.pharospb.RenderRequest;
+import dev.pharos.wire.proto.pharospb.RenderResponse;
 import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
 import java.util.Optional;
+import java.util.concurrent.Future;
 
 /** The web console of one member, with its threads. Thread-safe. */
 public final class WebConsole implements AutoCloseable {
@@ -66,5 +76,44 @@ public final class WebConsole implements AutoCloseable {
     public void close() {
         responder.close();
         streams.close();
+    }
+
+    /** The gRPC service {@code pharospb.Console}: the data of the console's pages, for the commands of {@code pharos}. */
+    private static final class ConsoleService extends ConsoleGrpc.ConsoleImplBase {
+        private final PageResponder responder;
+
+        ConsoleService(PageResponder responder) {
+            this.responder = responder;
+        }
+
+        @Override
+        public void render(RenderRequest request, StreamObserver<RenderResponse> observer) {
+            ServerCallStreamObserver<RenderResponse> call = (ServerCallStreamObserver<RenderResponse>) observer;
+            call.setOnCancelHandler(() -> {});
+            Future<?> unused = responder
+                    .render(
+                            request,
+                            ClientCredentials.current(),
+                            ChargedCall.currentAccount().tenant(),
+                            call::isCancelled)
+                    .whenComplete((json, failure) -> {
+                        if (failure == null) {
+                            call.onNext(RenderResponse.newBuilder().setJson(json).build());
+                            call.onCompleted();
+                        } else {
+                            call.onError(toStatus(PageResponder.explain(failure)).asRuntimeException());
+                        }
+                    });
+        }
+
+        private static Status toStatus(PageException failure) {
+            Status status = switch (failure.status()) {
+                case 401 -> Status.UNAUTHENTICATED;
+                case 500 -> Status.INTERNAL;
+                case 503 -> Status.UNAVAILABLE;
+                default -> Status.INVALID_ARGUMENT;
+            };
+            return status.withDescription(failure.getMessage());
+        }
     }
 }

@@ -1,9 +1,10 @@
 package dev.pharos.server.api.gateway;
 
 import com.google.protobuf.Message;
-import dev.pharos.server.network.http.json.InvalidJsonException;
+import dev.pharos.server.api.gateway.JsonGateway.ResponseMemoryLimiter;
 import dev.pharos.server.network.http.json.JsonObjectSplitter;
 import dev.pharos.server.network.http.json.ProtobufJsonReader;
+import dev.pharos.server.network.http.json.ProtobufJsonReader.InvalidJsonException;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.internal.GrpcRefusal;
 import io.grpc.CallOptions;
@@ -287,5 +288,24 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             input.clear();
             response.close(memoryError == null ? status : memoryError, ErrorExplanation.find(status, trailers));
         }
+    }
+
+    /** Receives the responses and the status of a gateway call. Called on the event loop of the connection. */
+    interface GatewayResponse {
+        /**
+         * Sends a message.
+         *
+         * @param onSent runs when the message is sent or dropped
+         */
+        void send(Message message, Runnable onSent);
+
+        /** Ends a call that was never made because its request was invalid. */
+        void refuse(Status status);
+
+        /** Ends the call with its status, and an explanation that may be empty. */
+        void close(Status status, String explanation);
+
+        /** Whether another message can be sent without buffering it. */
+        boolean isWritable();
     }
 }

@@ -1,6 +1,7 @@
 package dev.pharos.server.api.gateway;
 
 import com.google.protobuf.Message;
+import dev.pharos.server.api.gateway.GatewayCall.GatewayResponse;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.wire.internal.GatewayHttpStatus;

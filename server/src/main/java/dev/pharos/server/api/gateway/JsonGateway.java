@@ -4,12 +4,24 @@ import com.google.protobuf.Message;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
+import dev.pharos.server.network.http.HttpServerExchange.ProtocolUpgrade;
 import dev.pharos.server.network.http.RequestHead;
+import dev.pharos.server.network.limits.ReceiveBudget;
+import dev.pharos.wire.internal.GrpcRefusal;
 import io.grpc.Channel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
+import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
+import io.netty.handler.codec.http.websocketx.WebSocketVersion;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** etcd's JSON gateway: handles requests under {@code /v3/} by calling gRPC methods over a channel. Thread-safe. */
 public final class JsonGateway {
@@ -67,5 +79,139 @@ public final class JsonGateway {
             return ExchangeListener.IGNORING;
         }
         return new HttpGatewayCall(exchange, settings, method.get());
+    }
+
+    /** Limits the memory for responses that are built completely before they are sent as JSON. Thread-safe. */
+    @FunctionalInterface
+    public interface ResponseMemoryLimiter {
+        /**
+         * Reserves memory before a response is built.
+         *
+         * @param headers those of the call, which show who is charged
+         * @param bytes length of the response in protobuf
+         * @return releases the memory, when the response is sent or dropped; may run more than once
+         * @throws io.grpc.StatusRuntimeException if there is not enough memory
+         */
+        Runnable reserve(Metadata headers, long bytes);
+    }
+
+    /** Upgrades a connection to a WebSocket for one gateway call, when the upgrade request has ended. */
+    // A failed write shows as the end of the channel.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private static final class WebsocketUpgrade implements ExchangeListener, ProtocolUpgrade {
+        /** The only supported sub-protocol, which carries the token. */
+        private static final String SUBPROTOCOL = "Bearer";
+
+        private final HttpServerExchange exchange;
+        private final GatewayCall.Settings settings;
+        private final MethodDescriptor<Message, Message> method;
+
+        WebsocketUpgrade(
+                HttpServerExchange exchange, GatewayCall.Settings settings, MethodDescriptor<Message, Message> method) {
+            this.exchange = exchange;
+            this.settings = settings;
+            this.method = method;
+        }
+
+        static boolean isRequested(RequestHead head) {
+            return head.isGet()
+                    && head.header("Upgrade").filter("websocket"::equalsIgnoreCase).isPresent()
+                    && head.header("Connection")
+                            .filter(values ->
+                                    Stream.of(values.split(",")).map(String::trim).anyMatch("upgrade"::equalsIgnoreCase))
+                            .isPresent();
+        }
+
+        /** Whether the request has a key and a supported version; without a key there is no valid response. */
+        static boolean isValid(RequestHead head) {
+            return head.header("Sec-WebSocket-Key").filter(key -> !key.isBlank()).isPresent()
+                    && head.header("Sec-WebSocket-Version")
+                            .filter(WebSocketVersion.V13.toHttpHeaderValue()::equals)
+                            .isPresent();
+        }
+
+        @Override
+        public void onEnd() {
+            exchange.upgrade(this);
+        }
+
+        @Override
+        public void takeOver(ChannelHandlerContext place, FullHttpRequest request, ReceiveBudget budget) {
+            WebSocketGatewayCall call = new WebSocketGatewayCall(settings, method, GrpcMetadataMapper.of(exchange), budget);
+            place.pipeline().addAfter(place.name(), null, call);
+            new Handshaker(exchange.head().path(), settings.maxTextBytes(), call).handshake(place.channel(), request);
+        }
+
+        /** A handshaker whose frame decoder reports the memory of incomplete frames to the call. */
+        private static final class Handshaker extends WebSocketServerHandshaker13 {
+            private final WebSocketGatewayCall call;
+
+            Handshaker(String path, int maxFrameBytes, WebSocketGatewayCall call) {
+                super(path, SUBPROTOCOL, false, maxFrameBytes);
+                this.call = call;
+            }
+
+            @Override
+            protected WebSocketFrameDecoder newWebsocketDecoder() {
+                return new WebSocket13FrameDecoder(decoderConfig()) {
+                    @Override
+                    public void channelRead(ChannelHandlerContext ctx, Object input) throws Exception {
+                        super.channelRead(ctx, input);
+                        call.reportHeldBytes(
+                                actualReadableBytes() == 0 ? 0 : internalBuffer().capacity());
+                    }
+                };
+            }
+        }
+    }
+
+    /** A gateway call whose requests are the body of an HTTP request. Owned by the event loop of the exchange. */
+    private static final class HttpGatewayCall implements ExchangeListener {
+        /** How much input may wait for a slow service before reading from the client pauses. */
+        private static final int MAX_WAITING_BYTES = 64 * 1024;
+
+        private final HttpServerExchange exchange;
+        private final GatewayCall.Settings settings;
+        private final GatewayCall call;
+
+        HttpGatewayCall(
+                HttpServerExchange exchange, GatewayCall.Settings settings, MethodDescriptor<Message, Message> method) {
+            this.exchange = exchange;
+            this.settings = settings;
+            this.call = GatewayCall.open(
+                    settings,
+                    method,
+                    GrpcMetadataMapper.of(exchange),
+                    new HttpGatewayResponse(exchange, method),
+                    exchange::resumeBody);
+        }
+
+        @Override
+        public void onData(ByteBuf bytes) {
+            call.feed(bytes);
+            int waiting = call.waitingBytes();
+            if (waiting > settings.maxTextBytes()) {
+                call.refuse(GrpcRefusal.messageTooLarge(waiting, settings.maxMessageBytes()));
+            } else if (waiting > MAX_WAITING_BYTES && !call.hasSingleRequest() && !call.isReady()) {
+                exchange.pauseBody();
+            }
+            exchange.setBufferedBytes(call.heldBytes());
+        }
+
+        @Override
+        public void onEnd() {
+            call.endOfInput();
+            exchange.setBufferedBytes(call.heldBytes());
+        }
+
+        @Override
+        public void onWritable() {
+            call.onWritable();
+        }
+
+        @Override
+        public void onDisconnect() {
+            call.cancel();
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.pharos.server.api.gateway;
 
 import com.google.protobuf.Message;
+import dev.pharos.server.api.gateway.GatewayCall.GatewayResponse;
 import dev.pharos.server.network.limits.ReceiveAccount;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.wire.internal.GrpcRefusal;

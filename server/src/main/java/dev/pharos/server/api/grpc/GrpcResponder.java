@@ -1,6 +1,6 @@
 package dev.pharos.server.api.grpc;
 
-import dev.pharos.kvstore.backend.BackendClosedException;
+import dev.pharos.kvstore.backend.Backend.BackendClosedException;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;

@@ -2,7 +2,7 @@ package dev.pharos.server.api.grpc;
 
 import com.google.protobuf.CodedOutputStream;
 import dev.pharos.kvstore.model.EncodedKeyValue;
-import dev.pharos.kvstore.model.RangeResult;
+import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package dev.pharos.server.api.grpc;
 
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.Content;
@@ -8,6 +10,7 @@ import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.wire.value.Bytes;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -137,6 +140,27 @@ final class RangeStreamCall {
             chunkPairs *= 2;
         } else if (bytes > chunkBytes && chunkPairs > 1) {
             chunkPairs /= 2;
+        }
+    }
+
+    /** A message with one field, which contains another message; the form of a streamed range's chunks. */
+    record WrappedMessage(int field, EncodedMessage inner) implements EncodedMessage {
+        @Override
+        public long revision() {
+            return inner.revision();
+        }
+
+        @Override
+        public long sizeBytes() {
+            long size = inner.sizeBytes();
+            return CodedOutputStream.computeTagSize(field) + CodedOutputStream.computeUInt64SizeNoTag(size) + size;
+        }
+
+        @Override
+        public void writeTo(CodedOutputStream out) throws IOException {
+            out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            out.writeUInt64NoTag(inner.sizeBytes());
+            inner.writeTo(out);
         }
     }
 }

@@ -2,23 +2,36 @@ package dev.pharos.server.api.http;
 
 import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.api.gateway.JsonGateway;
-import dev.pharos.server.network.HttpPipeline;
+import dev.pharos.server.network.ListenerProtocols.HttpPipeline;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpConnection;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.http.RequestHead;
+import dev.pharos.server.network.http.json.ProtobufJsonWriter;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.server.observation.health.HealthListener;
 import dev.pharos.server.observation.health.HealthPage;
 import dev.pharos.server.observation.health.MemberHealthSource;
 import dev.pharos.server.observation.health.ProbeHandlers;
 import dev.pharos.server.observation.health.VersionPage;
+import dev.pharos.wire.internal.Tenant;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -153,5 +166,78 @@ public final class HttpRouter implements RequestHandler {
         }
         exchange.respond(CompleteHttpResponse.notFound());
         return ExchangeListener.IGNORING;
+    }
+
+    /** Writes the content of a page. Called on the executor for slow pages. */
+    @FunctionalInterface
+    public interface PageContent {
+        void write(OutputStream out) throws IOException;
+    }
+
+    /** Handles requests for a page that is slow to write, on an executor instead of the event loop. */
+    private static final class BackgroundPageHandler implements RequestHandler {
+        private static final System.Logger LOG = System.getLogger(BackgroundPageHandler.class.getName());
+
+        private final String contentType;
+        private final PageContent content;
+        private final FairExecutor executor;
+
+        BackgroundPageHandler(String contentType, PageContent content, FairExecutor executor) {
+            this.contentType = contentType;
+            this.content = content;
+            this.executor = executor;
+        }
+
+        @Override
+        public ExchangeListener handle(HttpServerExchange exchange) {
+            try {
+                executor.of(Tenant.of(exchange.remoteAddress())).execute(() -> write(exchange));
+            } catch (RejectedExecutionException busy) {
+                exchange.respond(CompleteHttpResponse.error(503, "503 Service Unavailable"));
+            }
+            return ExchangeListener.IGNORING;
+        }
+
+        private void write(HttpServerExchange exchange) {
+            ByteBuf body = Unpooled.buffer();
+            try (ByteBufOutputStream out = new ByteBufOutputStream(body)) {
+                content.write(out);
+            } catch (IOException | RuntimeException broken) {
+                LOG.log(System.Logger.Level.ERROR, "cannot write a page", broken);
+                exchange.respond(CompleteHttpResponse.error(500, "500 Internal Server Error"));
+                return;
+            }
+            exchange.respond(CompleteHttpResponse.of(200, contentType, body));
+        }
+    }
+
+    /** Writes the page {@code /debug/vars}: variables of the process, in the format of Go's {@code expvar} package. */
+    private static final class DebugVars {
+        private DebugVars() {}
+
+        /** Writes the variables. The command line contains only the program, because arguments may contain secrets. */
+        static void write(OutputStream out) throws IOException {
+            MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+            long collections = ManagementFactory.getGarbageCollectorMXBeans().stream()
+                    .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                    .sum();
+            ByteBuf command = Unpooled.buffer();
+            ProtobufJsonWriter.string(ProcessHandle.current().info().command().orElse("java"), command);
+            ByteBuf page = Unpooled.buffer();
+            ByteBufUtil.writeAscii(page, "{\n\"cmdline\": [");
+            page.writeBytes(command);
+            ByteBufUtil.writeAscii(page, "],\n\"file_descriptor_limit\": " + descriptorLimit());
+            ByteBufUtil.writeAscii(
+                    page,
+                    ",\n\"memstats\": {\"HeapAlloc\":" + heap.getUsed() + ",\"HeapSys\":" + heap.getCommitted()
+                            + ",\"NumGC\":" + collections + "}\n}\n");
+            out.write(page.toString(StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
+        }
+
+        private static long descriptorLimit() {
+            return ManagementFactory.getOperatingSystemMXBean() instanceof com.sun.management.UnixOperatingSystemMXBean unix
+                    ? unix.getMaxFileDescriptorCount()
+                    : 0;
+        }
     }
 }

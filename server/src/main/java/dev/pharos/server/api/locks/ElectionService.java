@@ -1,8 +1,17 @@
 package dev.pharos.server.api.locks;
 
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.server.api.locks.AcquisitionAttempt.Acquired;
+import dev.pharos.server.api.locks.AcquisitionAttempt.ExistingValue;
+import dev.pharos.server.api.locks.AcquisitionAttempt.QueueEntry;
+import dev.pharos.server.api.locks.LeaderObservation.LeaderObserver;
+import dev.pharos.server.api.locks.LockQueueKeys.QueuedKey;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.v3electionpb.CampaignRequest;
 import dev.pharos.wire.proto.v3electionpb.CampaignResponse;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
+import dev.pharos.wire.proto.v3electionpb.LeaderKey;
 import dev.pharos.wire.proto.v3electionpb.LeaderRequest;
 import dev.pharos.wire.proto.v3electionpb.LeaderResponse;
 import dev.pharos.wire.proto.v3electionpb.ProclaimRequest;
@@ -11,6 +20,8 @@ import dev.pharos.wire.proto.v3electionpb.ResignRequest;
 import dev.pharos.wire.proto.v3electionpb.ResignResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** The service {@code v3electionpb.Election}. */
@@ -73,6 +84,90 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         @Override
         public void onError(Throwable failure) {
             stream.onError(CoordinationErrorMapper.toGrpcException(failure));
+        }
+    }
+
+    /** Elections whose candidates are leases, on behalf of one caller. Thread-safe. */
+    static final class Elections {
+        private final LocalKvClient client;
+
+        Elections(LocalKvClient client) {
+            this.client = client;
+        }
+
+        /** Completes when the caller is elected. */
+        CancellableResult<CampaignResponse> campaign(CampaignRequest request) {
+            QueueEntry entry = new QueueEntry(
+                    new LockQueueKeys(request.getName()), request.getLease(), request.getValue(), ExistingValue.REPLACE);
+            return AcquisitionAttempt.start(client, entry).map(acquired -> toResponse(request, acquired));
+        }
+
+        private static CampaignResponse toResponse(CampaignRequest request, Acquired acquired) {
+            LeaderKey leader = LeaderKey.newBuilder()
+                    .setName(request.getName())
+                    .setKey(acquired.key().key())
+                    .setRev(acquired.key().createRevision())
+                    .setLease(acquired.lease())
+                    .build();
+            return CampaignResponse.newBuilder()
+                    .setHeader(acquired.enqueueHeader())
+                    .setLeader(leader)
+                    .build();
+        }
+
+        /** Changes the leader's value. Fails if the caller no longer leads. */
+        CompletionStage<ProclaimResponse> proclaim(ProclaimRequest request) {
+            if (!request.hasLeader()) {
+                return failed(EtcdError.LEADER_FIELD_MISSING);
+            }
+            LeaderKey leader = request.getLeader();
+            return leaseFor(leader)
+                    .thenCompose(lease -> client.txn(keyOf(leader).updateRequest(request.getValue(), lease)))
+                    .thenCompose(response -> response.getSucceeded()
+                            ? CompletableFuture.completedFuture(ProclaimResponse.newBuilder()
+                                    .setHeader(response.getHeader())
+                                    .build())
+                            : failed(EtcdError.ELECTION_NOT_LEADER));
+        }
+
+        private CompletionStage<Long> leaseFor(LeaderKey leader) {
+            return leader.getLease() != 0
+                    ? CompletableFuture.completedFuture(leader.getLease())
+                    : client.grantLease(AcquisitionAttempt.TTL_SECONDS).thenApply(LeaseGrantResponse::getID);
+        }
+
+        /** Gives up leadership. Does nothing if the caller no longer leads. */
+        CompletionStage<ResignResponse> resign(ResignRequest request) {
+            if (!request.hasLeader()) {
+                return failed(EtcdError.LEADER_FIELD_MISSING);
+            }
+            return client.txn(keyOf(request.getLeader()).deleteRequest())
+                    .thenApply(response -> ResignResponse.newBuilder()
+                            .setHeader(response.getHeader())
+                            .build());
+        }
+
+        CompletionStage<LeaderResponse> leader(LeaderRequest request) {
+            return client.range(new LockQueueKeys(request.getName()).oldestKeyRequest())
+                    .thenCompose(response -> response.getKvsCount() == 0
+                            ? failed(EtcdError.ELECTION_NO_LEADER)
+                            : CompletableFuture.completedFuture(LeaderResponse.newBuilder()
+                                    .setHeader(response.getHeader())
+                                    .setKv(response.getKvs(0))
+                                    .build()));
+        }
+
+        /** Observes the current leader and all later ones, once the observation is started. */
+        LeaderObservation observe(LeaderRequest request, LeaderObserver observer) {
+            return new LeaderObservation(client, new LockQueueKeys(request.getName()), observer);
+        }
+
+        private static QueuedKey keyOf(LeaderKey leader) {
+            return new QueuedKey(leader.getKey(), leader.getRev());
+        }
+
+        private static <T> CompletionStage<T> failed(EtcdError error) {
+            return CompletableFuture.failedFuture(new RequestRejectedException(error));
         }
     }
 }

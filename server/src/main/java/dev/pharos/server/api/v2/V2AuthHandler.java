@@ -8,6 +8,7 @@ import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.Principal;
+import dev.pharos.server.api.v2.V2Api.V2HttpException;
 import dev.pharos.server.api.v2.V2UserStore.Permissions;
 import dev.pharos.server.api.v2.V2UserStore.Role;
 import dev.pharos.server.api.v2.V2UserStore.User;

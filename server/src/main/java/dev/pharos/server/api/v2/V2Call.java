@@ -10,6 +10,7 @@ import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.kvstore.v2store.V2Exception.Code;
 import dev.pharos.kvstore.v2store.V2Json;
 import dev.pharos.kvstore.v2store.V2Listing.Scope;
+import dev.pharos.server.api.v2.V2Api.V2HttpException;
 import dev.pharos.server.api.v2.V2Authorizer.DeniedException;
 import dev.pharos.server.api.v2.V2Authorizer.Login;
 import dev.pharos.server.network.http.BodyAggregator;

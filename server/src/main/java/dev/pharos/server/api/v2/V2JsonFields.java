@@ -9,6 +9,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import dev.pharos.server.api.v2.V2Api.V2HttpException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -8,6 +8,7 @@ import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.ClusterOperations;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.api.v2.V2Api.V2HttpException;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.wire.internal.CompletionCause;
 import java.util.List;

@@ -9,6 +9,7 @@ import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.kvstore.v2store.V2Listing;
 import dev.pharos.kvstore.v2store.V2Node;
 import dev.pharos.kvstore.v2store.V2Path;
+import dev.pharos.server.api.v2.V2Api.V2HttpException;
 import dev.pharos.wire.proto.etcdserverpb.Request;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,8 @@ import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.cluster.InitialCluster;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.cluster.ServerUrl;
+import dev.pharos.kvstore.cluster.UrlListComparison;
+import dev.pharos.kvstore.cluster.UrlListComparison.HostResolver;
 import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.MembershipChange.Step;
 import dev.pharos.raft.model.MembershipChange.StepKind;
@@ -14,9 +16,13 @@ import dev.pharos.raft.model.MembershipChange.Transition;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.storage.LogIdentity;
 import dev.pharos.raft.storage.MemberStorage;
-import dev.pharos.server.config.BootstrapOptions;
+import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.ServerOptions.BootstrapOptions;
 import dev.pharos.server.config.ServerStartException;
+import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.wire.internal.SrvResolver;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -176,5 +182,36 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
                 Transition.AUTO,
                 List.of(new Step(StepKind.ADD_VOTER, member.id())),
                 Payload.utf8(MemberJson.write(member)));
+    }
+
+    /**
+     * Where a member without a log can look up its cluster: other members, DNS records and host names.
+     *
+     * @param timeout for resolving host names
+     */
+    public record BootstrapSources(
+            PeerClient peerClient, SrvResolver srvResolver, HostResolver hosts, Duration timeout, ServerLog log) {
+        private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+        public static BootstrapSources of(PeerClient peerClient, ServerLog log) {
+            return new BootstrapSources(
+                    peerClient, SrvResolver.fromSystemProperty(), HostResolver.SYSTEM, DEFAULT_TIMEOUT, log);
+        }
+
+        /** Starts a comparison of peer URLs; its timeout begins now. */
+        UrlListComparison newUrlComparison() {
+            return new UrlListComparison(hosts, timeout);
+        }
+    }
+
+    /** This member was removed from the cluster. Its data directory can't be used again. */
+    public static final class MemberRemovedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        public static final String TEXT = "the member has been permanently removed from the cluster";
+
+        public MemberRemovedException() {
+            super(TEXT, null, false, false);
+        }
     }
 }

@@ -4,7 +4,7 @@ import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
 import dev.pharos.server.cluster.peer.PeerClient;
-import dev.pharos.server.cluster.peer.RemoteCluster;
+import dev.pharos.server.cluster.peer.PeerClient.RemoteCluster;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.observation.log.ServerLog;

@@ -1,8 +1,8 @@
 package dev.pharos.server.cluster.bootstrap;
 
-import dev.pharos.kvstore.cluster.HostResolver;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.cluster.ServerUrl.Scheme;
+import dev.pharos.kvstore.cluster.UrlListComparison.HostResolver;
 import dev.pharos.server.config.ClusterDiscoveryOptions;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.internal.SrvRecord;

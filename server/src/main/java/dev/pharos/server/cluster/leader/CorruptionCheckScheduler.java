@@ -1,10 +1,15 @@
 package dev.pharos.server.cluster.leader;
 
+import dev.pharos.kvstore.mvcc.KeyValueHash;
+import dev.pharos.kvstore.mvcc.StoreHash;
 import dev.pharos.kvstore.operations.MemberContext;
-import dev.pharos.server.config.FeatureGate;
+import dev.pharos.server.cluster.peer.PeerClient.PeerHashResponse;
+import dev.pharos.server.config.FeatureGates.FeatureGate;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.observation.log.ServerLog;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -80,6 +85,88 @@ public final class CorruptionCheckScheduler implements AutoCloseable {
     public void close() {
         if (executorService != null) {
             executorService.shutdownNow();
+        }
+    }
+
+    /** Compares the latest data of all members. Hashes the whole store twice. */
+    private static final class PeriodicCorruptCheck implements CorruptionCheck {
+        private final MemberContext member;
+        private final PeerHashCollector peerHashes;
+        private final CorruptAlarmRaiser alarm;
+        private final ServerLog log;
+
+        PeriodicCorruptCheck(MemberContext member, PeerHashCollector peerHashes, ServerLog log) {
+            this.member = member;
+            this.peerHashes = peerHashes;
+            this.alarm = new CorruptAlarmRaiser(member);
+            this.log = log;
+        }
+
+        @Override
+        public void run() throws InterruptedException {
+            StoreHash store = member.store().hash();
+            KeyValueHash before = store.hashKv(0);
+            List<PeerHashResult> responses = peerHashes.collect(before.revision());
+            member.reads().confirm().join();
+            KeyValueHash after = member.store().hash().hashKv(0);
+            PeriodicHashComparison.of(member.memberId(), before, responses, after).ifPresent(mismatch -> {
+                log.warn(mismatch.reason())
+                        .with("leader-revision", after.revision())
+                        .with("leader-compact-revision", after.compactRevision())
+                        .with("leader-hash", Integer.toUnsignedLong(before.hash()))
+                        .with("follower-peer-id", Long.toHexString(mismatch.suspect()))
+                        .write();
+                alarm.raise(mismatch.suspect());
+            });
+            long checked = responses.stream()
+                    .filter(response -> response.hash().isPresent())
+                    .count();
+            log.info("finished peer corruption check")
+                    .with("number-of-peers-checked", checked)
+                    .write();
+        }
+    }
+
+    /**
+     * The result of comparing all members' latest data, if there is a mismatch.
+     *
+     * @param suspect the member whose data differs from the leader's; the leader itself if its own two hashes differ
+     */
+    record PeriodicHashComparison(long suspect, String reason) {
+        /**
+         * Compares the hashes of one check.
+         *
+         * @param before the leader's hash, computed before the others were asked for theirs at its revision
+         * @param after the leader's hash once it had applied everything that the others may have had
+         */
+        static Optional<PeriodicHashComparison> of(
+                long leader, KeyValueHash before, List<PeerHashResult> responses, KeyValueHash after) {
+            boolean isSameState =
+                    before.revision() == after.revision() && before.compactRevision() == after.compactRevision();
+            if (isSameState && before.hash() != after.hash()) {
+                return Optional.of(new PeriodicHashComparison(leader, "found hash mismatch"));
+            }
+            for (PeerHashResult response : responses) {
+                Optional<PeriodicHashComparison> mismatch = response.hash()
+                        .flatMap(hash -> reason(hash, after))
+                        .or(() -> response.isComparableAndDiffersFrom(before)
+                                ? Optional.of("same compact revision then hashes must match")
+                                : Optional.empty())
+                        .map(reason -> new PeriodicHashComparison(response.peer().id(), reason));
+                if (mismatch.isPresent()) {
+                    return mismatch;
+                }
+            }
+            return Optional.empty();
+        }
+
+        private static Optional<String> reason(PeerHashResponse theirs, KeyValueHash after) {
+            if (theirs.revision() > after.revision()) {
+                return Optional.of("revision from follower must be less than or equal to leader's");
+            }
+            return theirs.compactRevision() > after.compactRevision()
+                    ? Optional.of("compact revision from follower must be less than or equal to leader's")
+                    : Optional.empty();
         }
     }
 }

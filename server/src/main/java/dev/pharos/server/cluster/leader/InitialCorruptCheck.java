@@ -1,7 +1,7 @@
 package dev.pharos.server.cluster.leader;
 
 import dev.pharos.kvstore.mvcc.KeyValueHash;
-import dev.pharos.server.cluster.peer.PeerHashResponse;
+import dev.pharos.server.cluster.peer.PeerClient.PeerHashResponse;
 import dev.pharos.server.observation.log.LogEntry;
 import dev.pharos.server.observation.log.ServerLog;
 import java.util.Optional;

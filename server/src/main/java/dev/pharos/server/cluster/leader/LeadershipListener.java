@@ -1,6 +1,6 @@
 package dev.pharos.server.cluster.leader;
 
-import dev.pharos.kvstore.apply.TermListener;
+import dev.pharos.kvstore.apply.KvStateMachine.TermListener;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.raft.model.RaftEvent;
 import dev.pharos.raft.model.RaftEvent.ImpossibleMessage;

@@ -2,7 +2,7 @@ package dev.pharos.server.cluster.leader;
 
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.mvcc.KeyValueHash;
-import dev.pharos.server.cluster.peer.PeerHashResponse;
+import dev.pharos.server.cluster.peer.PeerClient.PeerHashResponse;
 import java.util.Optional;
 
 /**

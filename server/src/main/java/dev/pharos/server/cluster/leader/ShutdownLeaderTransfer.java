@@ -1,6 +1,6 @@
 package dev.pharos.server.cluster.leader;
 
-import dev.pharos.kvstore.operations.LeaderTransfer;
+import dev.pharos.kvstore.operations.MaintenanceOperations.LeaderTransfer;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.PeerReachability;
 import dev.pharos.raft.core.RaftStatus;

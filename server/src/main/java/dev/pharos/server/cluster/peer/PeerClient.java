@@ -32,6 +32,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -39,6 +40,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * HTTP client for the API that members offer each other. If a member has several peer URLs, they are tried in turn
@@ -292,5 +294,82 @@ public final class PeerClient implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
+    }
+
+    /** Another member responded with an HTTP error status. */
+    public static final class PeerRejectedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final int status;
+        private final String text;
+
+        PeerRejectedException(int status, String text) {
+            super(text.strip(), null, false, false);
+            this.text = text.strip();
+            this.status = status;
+        }
+
+        public String text() {
+            return text;
+        }
+
+        /** The HTTP status code. */
+        public int status() {
+            return status;
+        }
+    }
+
+    /** No member sent a usable response. A request that changes something may have been executed nevertheless. */
+    static final class PeerUnreachableException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        PeerUnreachableException(String text) {
+            super(text, null, false, false);
+        }
+    }
+
+    /** The cluster as one of its members describes it. */
+    public record RemoteCluster(long clusterId, List<ClusterMember> members) {
+        public RemoteCluster {
+            members = List.copyOf(members);
+        }
+
+        public Optional<ClusterMember> member(long id) {
+            return members.stream().filter(member -> member.id() == id).findAny();
+        }
+
+        /** The text that etcd prints in its error messages. */
+        @Override
+        public String toString() {
+            return members.stream()
+                    .map(RemoteCluster::text)
+                    .collect(Collectors.joining(
+                            " ", "{ClusterID:" + Long.toHexString(clusterId) + " Members:[", "] RemovedMemberIDs:[]}"));
+        }
+
+        private static String text(ClusterMember member) {
+            return "&{ID:" + member.hexId()
+                    + " RaftAttributes:{PeerURLs:" + list(member.peerUrls()) + " IsLearner:" + member.isLearner()
+                    + "} Attributes:{Name:" + member.name() + " ClientURLs:" + list(member.clientUrls()) + "}}";
+        }
+
+        private static String list(List<String> texts) {
+            return "[" + String.join(" ", texts) + "]";
+        }
+    }
+
+    /** Another member's hash of its data. Hashes are only comparable if the compact revisions are equal. */
+    public record PeerHashResponse(long hash, long compactRevision, long revision) {
+        static PeerHashResponse read(JsonElement body) {
+            JsonObject json = body.getAsJsonObject();
+            JsonElement header = json.get("header");
+            JsonElement revision = header == null ? null : header.getAsJsonObject().get("revision");
+            return new PeerHashResponse(
+                    number(json, "hash"), number(json, "compact_revision"), revision == null ? 0 : revision.getAsLong());
+        }
+
+        private static long number(JsonObject json, String name) {
+            return json.has(name) ? json.get(name).getAsLong() : 0;
+        }
     }
 }

@@ -20,8 +20,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The network between members, in etcd's peer protocol. Messages to a member wait in a bounded queue and are sent at
@@ -154,6 +156,23 @@ public final class PeerNetwork implements Transport, AutoCloseable {
         } catch (InterruptedException interrupted) {
             // The caller doesn't want to wait any longer; the threads end by themselves.
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** The source and the sink of snapshot transfers. */
+    public record SnapshotTransferPorts(SnapshotSource source, SnapshotSink sink) {}
+
+    /** Creates named daemon threads, which don't keep the process alive. */
+    static final class DaemonThreadFactory {
+        private DaemonThreadFactory() {}
+
+        static ThreadFactory named(String name) {
+            AtomicInteger count = new AtomicInteger();
+            return task -> {
+                Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
+                thread.setDaemon(true);
+                return thread;
+            };
         }
     }
 }

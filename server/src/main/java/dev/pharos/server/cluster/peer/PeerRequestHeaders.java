@@ -4,8 +4,11 @@ import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.server.cluster.peer.connection.LocalMember;
 import dev.pharos.server.network.http.RequestHead;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads and validates the headers in which the sender of a request identifies itself. */
 final class PeerRequestHeaders {
@@ -78,5 +81,24 @@ final class PeerRequestHeaders {
                 .flatMap(list -> Arrays.stream(list.split(",")))
                 .filter(url -> !url.isEmpty())
                 .toList();
+    }
+
+    /** The part of a server version that decides whether two members are compatible. */
+    private record MemberVersion(int major, int minor) implements Comparable<MemberVersion> {
+        private static final Pattern FORM = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})\\..{1,60}");
+        private static final Comparator<MemberVersion> ORDER =
+                Comparator.comparingInt(MemberVersion::major).thenComparingInt(MemberVersion::minor);
+
+        static Optional<MemberVersion> parse(String text) {
+            Matcher parts = FORM.matcher(text);
+            return parts.matches()
+                    ? Optional.of(new MemberVersion(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2))))
+                    : Optional.empty();
+        }
+
+        @Override
+        public int compareTo(MemberVersion other) {
+            return ORDER.compare(this, other);
+        }
     }
 }

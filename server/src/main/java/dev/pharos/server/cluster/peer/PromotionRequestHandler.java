@@ -4,7 +4,7 @@ import com.google.gson.JsonArray;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.operations.ClusterOperations;
-import dev.pharos.kvstore.operations.PromotionErrorText;
+import dev.pharos.kvstore.operations.ClusterOperations.PromotionErrorText;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;

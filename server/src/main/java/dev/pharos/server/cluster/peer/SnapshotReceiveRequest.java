@@ -1,8 +1,6 @@
 package dev.pharos.server.cluster.peer;
 
 import com.google.common.util.concurrent.MoreExecutors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Executor;
 import dev.pharos.raft.codec.MalformedRecordException;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
@@ -16,6 +14,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 

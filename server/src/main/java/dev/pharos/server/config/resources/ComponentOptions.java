@@ -1,16 +1,16 @@
 package dev.pharos.server.config.resources;
 
 import dev.pharos.kvstore.apply.MembershipRules;
-import dev.pharos.kvstore.backend.BackendOptions;
-import dev.pharos.kvstore.lease.LeaseOptions;
-import dev.pharos.kvstore.lease.LeaseOptions.Checkpoints;
-import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.proposal.Proposer;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.server.config.CompactionOptions;
-import dev.pharos.server.config.FeatureGate;
-import dev.pharos.server.config.RaftTiming;
+import dev.pharos.server.config.FeatureGates.FeatureGate;
 import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.ServerOptions.RaftTiming;
 import java.time.Duration;
 
 /** Derives the options of each component from the options of the server. */

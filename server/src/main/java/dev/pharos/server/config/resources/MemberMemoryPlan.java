@@ -2,7 +2,7 @@ package dev.pharos.server.config.resources;
 
 import static dev.pharos.runtime.budget.HeapBudget.require;
 
-import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.raft.model.RaftOptions.Flow;

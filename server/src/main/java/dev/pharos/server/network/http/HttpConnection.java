@@ -1,11 +1,14 @@
 package dev.pharos.server.network.http;
 
 import dev.pharos.runtime.budget.InvalidRequestThrottle;
+import dev.pharos.server.network.http.HttpServerExchange.ProtocolUpgrade;
 import dev.pharos.server.network.limits.ConnectionActivity;
 import dev.pharos.server.network.limits.ReceiveAccount;
 import dev.pharos.server.network.limits.ReceiveBudget;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -19,6 +22,7 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
@@ -476,6 +480,19 @@ public final class HttpConnection extends ChannelDuplexHandler {
                     budget);
             ctx.channel().config().setAutoRead(true);
             ctx.pipeline().remove(HttpConnection.this);
+        }
+    }
+
+    /** A response encoder that passes plain buffers on, because complete responses are encoded already. */
+    private static final class BypassableResponseEncoder extends HttpResponseEncoder {
+
+        @Override
+        public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) throws Exception {
+            if (message instanceof ByteBuf) {
+                ChannelFuture unused = ctx.write(message, promise);
+            } else {
+                super.write(ctx, message, promise);
+            }
         }
     }
 }

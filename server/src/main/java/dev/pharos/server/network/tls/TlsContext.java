@@ -1,10 +1,12 @@
 package dev.pharos.server.network.tls;
 
+import dev.pharos.server.config.SecurityOptions.TlsCallers;
 import dev.pharos.server.config.SecurityOptions.TlsFiles;
 import dev.pharos.server.config.SecurityOptions.TlsPolicy;
 import dev.pharos.server.config.SecuritySetupException;
 import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import dev.pharos.wire.internal.tls.ReloadingFiles;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -12,22 +14,37 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.security.GeneralSecurityException;
+import java.security.Principal;
+import java.security.PrivateKey;
 import java.security.SecureRandom;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,5 +216,237 @@ public final class TlsContext implements AutoCloseable {
     @Override
     public void close() {
         handshakeThreads.shutdownNow();
+    }
+
+    /** The TLS versions and cipher suites of a member, by their names in the JDK. */
+    private record TlsProtocols(List<String> versions, List<String> cipherSuites) {
+        /** As in etcd, these can't be configured. */
+        private static final List<String> TLS_13_SUITES =
+                List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+
+        /** Those with forward secrecy and authenticated encryption. */
+        private static final List<String> DEFAULT_TLS_12_SUITES = List.of(
+                "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+                "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+                "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+                "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+                "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+                "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
+
+        /** @throws IllegalArgumentException if the JDK doesn't offer one of the suites */
+        static TlsProtocols of(TlsPolicy policy) {
+            List<String> versions = new ArrayList<>();
+            if (!policy.maxVersion().orElse("").equals("TLS1.2")) {
+                versions.add("TLSv1.3");
+            }
+            if (!policy.minVersion().equals("TLS1.3")) {
+                versions.add("TLSv1.2");
+            }
+            Stream<String> chosen = policy.cipherSuites().isEmpty()
+                    ? DEFAULT_TLS_12_SUITES.stream()
+                    : policy.cipherSuites().stream().map(TlsProtocols::jdkName);
+            return new TlsProtocols(
+                    List.copyOf(versions),
+                    Stream.concat(TLS_13_SUITES.stream(), chosen).distinct().toList());
+        }
+
+        /** Go has a second, shorter name for the suites with ChaCha20. */
+        private static String jdkName(String goName) {
+            String name = goName.endsWith("_POLY1305") ? goName + "_SHA256" : goName;
+            if (!List.of(((SSLSocketFactory) SSLSocketFactory.getDefault()).getSupportedCipherSuites())
+                    .contains(name)) {
+                throw new IllegalArgumentException("unexpected TLS cipher suite \"" + goName
+                        + "\" in --cipher-suites; recommended are " + String.join(",", DEFAULT_TLS_12_SUITES));
+            }
+            return name;
+        }
+
+        SSLParameters parameters() {
+            SSLParameters parameters =
+                    new SSLParameters(cipherSuites.toArray(String[]::new), versions.toArray(String[]::new));
+            parameters.setUseCipherSuitesOrder(true);
+            return parameters;
+        }
+    }
+
+    /** Gives each handshake the certificate and the key that are in the files at that moment. May block. Thread-safe. */
+    private static final class CertificateSelector extends X509ExtendedKeyManager {
+        private static final String ALIAS = "member";
+
+        private final ReloadingFiles<TlsMaterial> material;
+
+        /** The JDK asks for an alias, its key and its chain on one thread; a reload must not come between them. */
+        private static final ThreadLocal<Identity> SELECTED = new ThreadLocal<>();
+
+        CertificateSelector(ReloadingFiles<TlsMaterial> material) {
+            this.material = material;
+        }
+
+        @Override
+        public @Nullable String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
+            return select(material.refresh().serving(), List.of(keyType));
+        }
+
+        @Override
+        public @Nullable String chooseEngineClientAlias(String[] keyTypes, Principal[] issuers, SSLEngine engine) {
+            return select(material.refresh().dialing(), List.of(keyTypes));
+        }
+
+        private static @Nullable String select(Optional<Identity> identity, List<String> keyTypes) {
+            if (identity.isEmpty() || !keyTypes.contains(identity.get().key().getAlgorithm())) {
+                return null;
+            }
+            SELECTED.set(identity.get());
+            return ALIAS;
+        }
+
+        @Override
+        public X509Certificate[] getCertificateChain(String alias) {
+            return Objects.requireNonNull(SELECTED.get()).certificates();
+        }
+
+        @Override
+        public PrivateKey getPrivateKey(String alias) {
+            return Objects.requireNonNull(SELECTED.get()).key();
+        }
+
+        @Override
+        public String[] getClientAliases(String keyType, Principal[] issuers) {
+            return new String[] {ALIAS};
+        }
+
+        @Override
+        public String[] getServerAliases(String keyType, Principal[] issuers) {
+            return new String[] {ALIAS};
+        }
+
+        @Override
+        public @Nullable String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
+            return null;
+        }
+
+        @Override
+        public @Nullable String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
+            return null;
+        }
+    }
+
+    /**
+     * Verifies the certificate of the other side against the current files: its CA, its validity, the revocation lists and
+     * the allowed names. May block. Thread-safe.
+     */
+    private static final class CertificateVerifier extends X509ExtendedTrustManager {
+        private final TlsFiles options;
+        private final ReloadingFiles<TlsMaterial> material;
+        private final @Nullable InetAddress caller;
+
+        /** @param caller the address that connects; null for outgoing connections and Unix sockets */
+        CertificateVerifier(TlsFiles options, ReloadingFiles<TlsMaterial> material, @Nullable InetAddress caller) {
+            this.options = options;
+            this.material = material;
+            this.caller = caller;
+        }
+
+        /** The JDK's part of the verification. */
+        private interface ChainCheck {
+            void run(X509ExtendedTrustManager trust) throws CertificateException;
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+            verify(chain, trust -> {
+                trust.checkClientTrusted(chain, type, engine);
+                if (caller != null
+                        && !options.callers().skipAddressCheck()
+                        && !CertificateNames.allowsAddress(chain[0], caller)) {
+                    throw new CertificateException("none of its SANs matches the address " + caller.getHostAddress()
+                            + "; if DNS doesn't learn it soon, add the address, or set"
+                            + " --peer-skip-client-san-verification");
+                }
+            });
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+            throw withoutEngine();
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+            throw withoutEngine();
+        }
+
+        /** Members with generated certificates have no common CA, so they encrypt without verifying each other. */
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+            if (!options.selfSigned()) {
+                verify(chain, trust -> trust.checkServerTrusted(chain, type, engine));
+            }
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+            throw withoutEngine();
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+            throw withoutEngine();
+        }
+
+        private static CertificateException withoutEngine() {
+            return new CertificateException("only connections with an SSLEngine are verified");
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return material.latest().authorities().toArray(X509Certificate[]::new);
+        }
+
+        private void verify(X509Certificate[] chain, ChainCheck check) throws CertificateException {
+            TlsMaterial current = material.refresh();
+            X509Certificate leaf = chain[0];
+            try {
+                // The JDK skips this for a certificate that is in the CA file itself.
+                leaf.checkValidity();
+                check.run(current.trust().get());
+                if (current.isRevoked(List.of(chain))) {
+                    throw new CertificateException(
+                            "serial " + leaf.getSerialNumber().toString(16) + " is revoked");
+                }
+                checkAllowedNames(leaf, options.callers());
+            } catch (CertificateException refused) {
+                throw new CertificateException(
+                        "certificate \"" + leaf.getSubjectX500Principal() + "\" from \"" + leaf.getIssuerX500Principal()
+                                + "\": " + explain(refused),
+                        refused);
+            }
+        }
+
+        private String explain(CertificateException refused) {
+            if (refused instanceof CertificateExpiredException) {
+                return "it has expired (" + refused.getMessage() + ")";
+            }
+            if (refused instanceof CertificateNotYetValidException) {
+                return "it is not valid yet (" + refused.getMessage() + ")";
+            }
+            return refused.getCause() instanceof CertPathBuilderException
+                    ? "it is not signed by a CA in " + options.caFile().orElse("the JVM's trust store")
+                    : String.valueOf(refused.getMessage());
+        }
+
+        private static void checkAllowedNames(X509Certificate leaf, TlsCallers allowed) throws CertificateException {
+            if (!allowed.commonNames().isEmpty() && !allowed.commonNames().contains(CertificateNames.commonName(leaf))) {
+                throw new CertificateException("its common name is not one of the allowed " + allowed.commonNames());
+            }
+            for (String host : allowed.hostNames()) {
+                if (CertificateNames.covers(leaf, host)) {
+                    return;
+                }
+            }
+            if (!allowed.hostNames().isEmpty()) {
+                throw new CertificateException("none of its SANs is one of the allowed " + allowed.hostNames());
+            }
+        }
     }
 }

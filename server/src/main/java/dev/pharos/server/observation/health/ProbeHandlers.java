@@ -3,8 +3,8 @@ package dev.pharos.server.observation.health;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
-import dev.pharos.server.network.http.QueryParameters;
 import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.network.http.RequestHead.QueryParameters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Handles {@code /livez} and {@code /readyz}, and a page below them for each of their checks. {@code verbose} lists all
@@ -88,5 +89,28 @@ public final class ProbeHandlers {
         }
         return CompleteHttpResponse.of(200, CompleteHttpResponse.TEXT, (verbose ? text.toString() : "") + "ok\n")
                 .with("X-Content-Type-Options", "nosniff");
+    }
+
+    /**
+     * A check of the probes {@code /livez} and {@code /readyz}.
+     *
+     * @param run runs the check and returns the error, or nothing if it succeeds
+     */
+    private record ProbeCheck(String name, Function<MemberHealthSource, CompletionStage<Optional<String>>> run) {
+        private static final ProbeCheck SERIALIZABLE_READ =
+                new ProbeCheck("serializable_read", member -> HealthCheckErrors.of(member::serializableRead));
+        private static final ProbeCheck LINEARIZABLE_READ =
+                new ProbeCheck("linearizable_read", member -> HealthCheckErrors.of(member::linearizableRead));
+        private static final ProbeCheck DATA_CORRUPTION = new ProbeCheck(
+                "data_corruption", member -> completed(member.alarms().contains("CORRUPT"), "alarm activated: CORRUPT"));
+        private static final ProbeCheck NON_LEARNER =
+                new ProbeCheck("non_learner", member -> completed(member.isLearner(), "not supported for learner"));
+
+        static final List<ProbeCheck> LIVEZ = List.of(SERIALIZABLE_READ);
+        static final List<ProbeCheck> READYZ = List.of(DATA_CORRUPTION, SERIALIZABLE_READ, LINEARIZABLE_READ, NON_LEARNER);
+
+        private static CompletionStage<Optional<String>> completed(boolean failed, String error) {
+            return CompletableFuture.completedFuture(failed ? Optional.of(error) : Optional.empty());
+        }
     }
 }

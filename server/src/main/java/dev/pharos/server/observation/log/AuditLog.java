@@ -1,5 +1,6 @@
 package dev.pharos.server.observation.log;
 
+import dev.pharos.server.observation.log.LogOptions.LogRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

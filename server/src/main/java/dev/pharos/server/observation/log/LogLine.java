@@ -1,6 +1,7 @@
 package dev.pharos.server.observation.log;
 
 import dev.pharos.runtime.text.TerminalText;
+import dev.pharos.server.observation.log.LogOptions.LogFormat;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 

@@ -29,4 +29,22 @@ public record LogOptions(LogLevel level, LogFormat format, List<String> outputs,
             default -> false;
         };
     }
+
+    /** The format of a log line. */
+    public enum LogFormat {
+        /** A JSON object. */
+        JSON,
+        /** Columns separated by tabs, with the fields as a JSON object at the end. */
+        CONSOLE
+    }
+
+    /**
+     * Options for rotating the log file.
+     *
+     * @param maxMegabytes size at which a new file starts
+     * @param maxAgeDays days to keep old files; 0 keeps them forever
+     * @param maxBackups number of old files to keep; 0 keeps all
+     * @param localTime whether the names of old files contain local time rather than UTC
+     */
+    public record LogRotation(int maxMegabytes, int maxAgeDays, int maxBackups, boolean localTime) {}
 }

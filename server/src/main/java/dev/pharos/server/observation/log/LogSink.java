@@ -1,6 +1,12 @@
 package dev.pharos.server.observation.log;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /** An output of the log. Owned by the writer thread, which also closes it. */
 interface LogSink extends AutoCloseable {
@@ -9,4 +15,37 @@ interface LogSink extends AutoCloseable {
 
     @Override
     void close() throws IOException;
+
+    /**
+     * Writes to an open stream.
+     *
+     * @param closes whether to close the stream with the sink
+     */
+    record StreamSink(OutputStream stream, boolean closes) implements LogSink {
+        static StreamSink standardError() {
+            return new StreamSink(new FileOutputStream(FileDescriptor.err), false);
+        }
+
+        static StreamSink standardOutput() {
+            return new StreamSink(new FileOutputStream(FileDescriptor.out), false);
+        }
+
+        static StreamSink file(Path path) throws IOException {
+            OutputStream stream = Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            return new StreamSink(stream, true);
+        }
+
+        @Override
+        public void write(byte[] bytes, int length) throws IOException {
+            stream.write(bytes, 0, length);
+            stream.flush();
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (closes) {
+                stream.close();
+            }
+        }
+    }
 }

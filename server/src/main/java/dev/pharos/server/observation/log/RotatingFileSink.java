@@ -1,5 +1,7 @@
 package dev.pharos.server.observation.log;
 
+import dev.pharos.server.observation.log.LogOptions.LogRotation;
+import dev.pharos.server.observation.log.LogSink.StreamSink;
 import java.io.IOException;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.Channels;

@@ -1,6 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.config.HttpOptions.MetricsDetail;
+import dev.pharos.server.config.ServerOptions.HttpOptions.MetricsDetail;
 import dev.pharos.server.observation.metrics.instrument.Buckets;
 import dev.pharos.server.observation.metrics.instrument.Counter;
 import dev.pharos.server.observation.metrics.instrument.Histogram;
@@ -20,11 +20,15 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -265,6 +269,94 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
         private Optional<SocketAddress> remote() {
             Attributes known = attributes;
             return known == null ? Optional.empty() : Optional.ofNullable(known.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+        }
+    }
+
+    /**
+     * Counts requests of one type by the API version that the client sends. To bound the number of series, implausible
+     * versions, and all versions after the first hundred, are counted as {@code unknown}. Thread-safe.
+     */
+    static final class ClientVersionCounter {
+        static final int MAX_VERSIONS = 100;
+
+        private static final Metadata.Key<String> VERSION =
+                Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
+        private static final Pattern PLAUSIBLE = Pattern.compile("[\\x20-\\x7e]{1,32}");
+
+        private final String type;
+        private final LabelledMetric<Counter> counters;
+        private final Counter unknown;
+
+        /** May exceed the limit slightly when several threads add a version at the same time. */
+        private final ConcurrentHashMap<String, Counter> byVersion = new ConcurrentHashMap<>();
+
+        ClientVersionCounter(LabelledMetric<Counter> counters, String type) {
+            this.type = type;
+            this.counters = counters;
+            this.unknown = counters.with(type, "unknown");
+        }
+
+        void count(Metadata headers) {
+            String version = headers.get(VERSION);
+            counter(version).increment();
+        }
+
+        private Counter counter(@Nullable String version) {
+            if (version == null) {
+                return unknown;
+            }
+            Counter counter = byVersion.get(version);
+            return counter == null ? add(version) : counter;
+        }
+
+        private Counter add(String version) {
+            if (byVersion.size() >= MAX_VERSIONS || !PLAUSIBLE.matcher(version).matches()) {
+                return unknown;
+            }
+            return byVersion.computeIfAbsent(version, text -> counters.with(type, text));
+        }
+    }
+
+    /** Counts requests by their duration, finely enough for the percentiles of the console's charts. Thread-safe. */
+    public static final class RequestLatencies {
+        private static final int BUCKET_BITS = 2;
+        private static final int BUCKETS_PER_DOUBLING = 1 << BUCKET_BITS;
+
+        /** About a minute; longer requests count as this long. */
+        private static final long MAX_NANOS = (1L << 36) - 1;
+
+        private final LongAdder[] counts =
+                Stream.generate(LongAdder::new).limit(bucketOf(MAX_NANOS) + 1L).toArray(LongAdder[]::new);
+
+        /** The requests of a period, with the median and the 99th percentile of their durations; 0 without requests. */
+        public record Period(long requests, long medianNanos, long p99Nanos) {}
+
+        public void record(long nanos) {
+            counts[bucketOf(Math.max(BUCKETS_PER_DOUBLING, Math.min(MAX_NANOS, nanos)))].increment();
+        }
+
+        private static int bucketOf(long nanos) {
+            int shift = Long.SIZE - 1 - Long.numberOfLeadingZeros(nanos) - BUCKET_BITS;
+            return shift * BUCKETS_PER_DOUBLING + (int) (nanos >> shift) - BUCKETS_PER_DOUBLING;
+        }
+
+        /** Returns the requests since the last call. */
+        public Period endPeriod() {
+            long[] period = Arrays.stream(counts).mapToLong(LongAdder::sumThenReset).toArray();
+            long requests = Arrays.stream(period).sum();
+            return requests == 0
+                    ? new Period(0, 0, 0)
+                    : new Period(requests, percentile(period, requests * 0.5), percentile(period, requests * 0.99));
+        }
+
+        /** Returns the middle of the bucket with this rank, which is at most an eighth off. */
+        private static long percentile(long[] period, double rank) {
+            int bucket = 0;
+            for (long seen = period[0]; seen < rank; seen += period[bucket]) {
+                bucket++;
+            }
+            long width = 1L << (bucket / BUCKETS_PER_DOUBLING);
+            return (BUCKETS_PER_DOUBLING + bucket % BUCKETS_PER_DOUBLING) * width + width / 2;
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.config.HttpOptions.MetricsDetail;
+import dev.pharos.server.config.ServerOptions.HttpOptions.MetricsDetail;
 import dev.pharos.server.observation.metrics.instrument.Counter;
 import dev.pharos.server.observation.metrics.instrument.Gauge;
 import dev.pharos.server.observation.metrics.instrument.LabelledMetric;

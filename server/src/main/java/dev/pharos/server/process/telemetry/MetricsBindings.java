@@ -1,13 +1,14 @@
 package dev.pharos.server.process.telemetry;
 
 import dev.pharos.kvstore.alarm.AlarmStore;
+import dev.pharos.kvstore.apply.AppliedStateReader.LoadedState;
 import dev.pharos.kvstore.apply.CommandKind;
-import dev.pharos.kvstore.apply.LoadedState;
 import dev.pharos.kvstore.apply.SnapshotInstaller;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.Content;
+import dev.pharos.kvstore.mvcc.CompactionListener;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.proposal.LinearizableReads;
@@ -18,13 +19,14 @@ import dev.pharos.kvstore.v2store.V2Statistics;
 import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.raft.model.RoleName;
-import dev.pharos.server.config.FeatureGate;
+import dev.pharos.server.config.FeatureGates.FeatureGate;
 import dev.pharos.server.config.SecurityOptions;
 import dev.pharos.server.config.SecuritySetupException;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.server.observation.metrics.MvccMetrics;
 import dev.pharos.server.observation.metrics.RequestMetrics.Times;
 import dev.pharos.server.observation.metrics.ServerInfoMetrics.Alarm;
 import dev.pharos.server.observation.metrics.ServerMetrics;
@@ -38,6 +40,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -200,6 +203,32 @@ public final class MetricsBindings {
             } else {
                 metrics.serverInfo().featureOff(gate.label(), stage);
             }
+        }
+    }
+
+    /** Records metrics of compactions. */
+    private static final class CompactionMetricsRecorder implements CompactionListener {
+        private final MvccMetrics metrics;
+
+        CompactionMetricsRecorder(MvccMetrics metrics) {
+            this.metrics = metrics;
+        }
+
+        @Override
+        public void batch(long nanos, long removedRevisions) {
+            metrics.compactionPause.observeNanosAsMillis(nanos);
+            metrics.compactedRevisions.add(removedRevisions);
+        }
+
+        @Override
+        public void index(long nanos) {
+            metrics.indexCompactionPause.observeNanosAsMillis(nanos);
+        }
+
+        @Override
+        public void finished(long nanos) {
+            metrics.compactionTotal.observeNanosAsMillis(nanos);
+            metrics.lastCompaction.set(TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis()));
         }
     }
 }

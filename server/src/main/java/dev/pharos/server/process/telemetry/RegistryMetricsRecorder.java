@@ -6,7 +6,7 @@ import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.model.ChangeBatch;
-import dev.pharos.kvstore.model.ChangeBatchListener;
+import dev.pharos.kvstore.model.ChangeBatch.ChangeBatchListener;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.operations.MemberContext;

@@ -1,6 +1,6 @@
 package dev.pharos.server.process.telemetry;
 
-import dev.pharos.kvstore.activestore.SnapshotInstallListener;
+import dev.pharos.kvstore.activestore.ActiveStore.SnapshotInstallListener;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.server.observation.log.LogEntry;
 import dev.pharos.server.observation.log.ServerLog;

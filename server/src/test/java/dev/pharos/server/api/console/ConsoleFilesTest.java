@@ -2,6 +2,7 @@ package dev.pharos.server.api.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.server.api.console.ConsoleRouter.ConsoleFiles;
 import dev.pharos.server.diagnostics.ProblemKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,6 +3,7 @@ package dev.pharos.server.api.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.server.api.console.PageResponder.RenderQueue;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.Tenant;
 import java.util.Collections;

@@ -3,6 +3,7 @@ package dev.pharos.server.api.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.server.api.grpc.LeaseService.LeaseKeepAliveCall;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;

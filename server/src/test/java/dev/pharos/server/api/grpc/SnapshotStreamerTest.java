@@ -3,11 +3,11 @@ package dev.pharos.server.api.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.backend.Backend;
-import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.backup.Backup;
-import dev.pharos.kvstore.mvcc.LeaseAttachmentListener;
 import dev.pharos.kvstore.mvcc.MvccStore;
-import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.mvcc.MvccStore.LeaseAttachmentListener;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.mvcc.WriteTxn;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.SnapshotResponse;

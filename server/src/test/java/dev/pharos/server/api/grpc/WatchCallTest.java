@@ -4,13 +4,13 @@ import static dev.pharos.kvstore.validation.TestRequests.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.backend.Backend;
-import dev.pharos.kvstore.backend.BackendOptions;
-import dev.pharos.kvstore.mvcc.LeaseAttachmentListener;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.mvcc.MvccStore;
-import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.mvcc.MvccStore.LeaseAttachmentListener;
+import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.mvcc.WriteTxn;
 import dev.pharos.kvstore.watch.WatchHub;
-import dev.pharos.kvstore.watch.WatchHubContext;
+import dev.pharos.kvstore.watch.WatchHub.WatchHubContext;
 import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;

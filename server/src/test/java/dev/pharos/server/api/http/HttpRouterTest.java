@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.api.http.HttpRouter.Monitoring;
+import dev.pharos.server.api.http.HttpRouter.PageContent;
 import dev.pharos.server.network.RawConnection;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.observation.health.FakeMember;

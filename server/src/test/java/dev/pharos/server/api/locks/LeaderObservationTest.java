@@ -3,6 +3,8 @@ package dev.pharos.server.api.locks;
 import static dev.pharos.server.api.locks.ControlledKvClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.server.api.locks.ElectionService.Elections;
+import dev.pharos.server.api.locks.LeaderObservation.LeaderObserver;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.v3electionpb.LeaderRequest;
 import dev.pharos.wire.proto.v3electionpb.LeaderResponse;

@@ -10,6 +10,7 @@ import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.storage.LogIdentity;
+import dev.pharos.server.cluster.bootstrap.Bootstrap.BootstrapSources;
 import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.config.ConfigReader;
 import dev.pharos.server.config.ConfigResult;

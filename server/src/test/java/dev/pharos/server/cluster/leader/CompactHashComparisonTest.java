@@ -9,7 +9,8 @@ import static dev.pharos.server.cluster.leader.PeerHashResults.own;
 import static dev.pharos.server.cluster.leader.PeerHashResults.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.server.cluster.leader.CompactHashComparison.Result;
+import dev.pharos.server.cluster.leader.CompactHashCheck.CompactHashComparison;
+import dev.pharos.server.cluster.leader.CompactHashCheck.CompactHashComparison.Result;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

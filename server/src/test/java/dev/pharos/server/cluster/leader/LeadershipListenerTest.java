@@ -2,14 +2,14 @@ package dev.pharos.server.cluster.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.kvstore.lease.LeaseOptions;
-import dev.pharos.kvstore.lease.LeaseOptions.Checkpoints;
 import dev.pharos.kvstore.lease.LeaseStore;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
+import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
 import dev.pharos.raft.model.RaftEvent.RoleTaken;
 import dev.pharos.raft.model.RoleName;
-import dev.pharos.server.config.HttpOptions.MetricsDetail;
-import dev.pharos.server.observation.log.LogFormat;
+import dev.pharos.server.config.ServerOptions.HttpOptions.MetricsDetail;
 import dev.pharos.server.observation.log.LogLevel;
+import dev.pharos.server.observation.log.LogOptions.LogFormat;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.ServerMetrics;
 import java.io.ByteArrayOutputStream;

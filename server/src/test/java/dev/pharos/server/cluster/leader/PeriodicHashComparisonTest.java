@@ -10,6 +10,7 @@ import static dev.pharos.server.cluster.leader.PeerHashResults.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.mvcc.KeyValueHash;
+import dev.pharos.server.cluster.leader.CorruptionCheckScheduler.PeriodicHashComparison;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.server.cluster.peer.PeerClient.PeerHashRequest;
+import dev.pharos.server.cluster.peer.PeerClient.PeerHashResponse;
+import dev.pharos.server.cluster.peer.PeerClient.PeerRejectedException;
+import dev.pharos.server.cluster.peer.PeerClient.PeerUnreachableException;
+import dev.pharos.server.cluster.peer.PeerClient.RemoteCluster;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.network.tls.TlsContext;
 import dev.pharos.wire.proto.etcdserverpb.HashKVRequest;

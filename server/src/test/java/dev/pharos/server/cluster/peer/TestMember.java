@@ -1,5 +1,6 @@
 package dev.pharos.server.cluster.peer;
 
+import dev.pharos.server.cluster.peer.PeerNetwork.SnapshotTransferPorts;
 import dev.pharos.server.cluster.peer.connection.LocalMember;
 import dev.pharos.server.cluster.peer.connection.PeerConnectionOptions;
 import dev.pharos.server.cluster.peer.connection.PeerDialer;

@@ -3,6 +3,9 @@ package dev.pharos.server.observation.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.server.observation.log.LogEntry.DisabledLogEntry;
+import dev.pharos.server.observation.log.LogEntry.LogField;
+import dev.pharos.server.observation.log.LogOptions.LogFormat;
 import dev.pharos.wire.internal.GoDuration;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;

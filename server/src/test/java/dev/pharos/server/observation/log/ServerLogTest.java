@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.server.observation.log.LogOptions.LogFormat;
+import dev.pharos.server.observation.log.LogOptions.LogRotation;
+import dev.pharos.server.observation.log.ServerLog.LogSampler;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PipedInputStream;

@@ -3,7 +3,8 @@ package dev.pharos.server.observation.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.server.config.HttpOptions.MetricsDetail;
+import dev.pharos.server.config.ServerOptions.HttpOptions.MetricsDetail;
+import dev.pharos.server.observation.metrics.GrpcMetrics.ClientVersionCounter;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.internal.GoStatusText;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;

@@ -2,7 +2,7 @@ package dev.pharos.server.observation.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.server.config.HttpOptions.MetricsDetail;
+import dev.pharos.server.config.ServerOptions.HttpOptions.MetricsDetail;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;

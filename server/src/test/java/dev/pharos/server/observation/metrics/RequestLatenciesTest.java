@@ -3,6 +3,7 @@ package dev.pharos.server.observation.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import dev.pharos.server.observation.metrics.GrpcMetrics.RequestLatencies;
 import org.junit.jupiter.api.Test;
 
 class RequestLatenciesTest {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.runtime.budget.HeapBudget;
-import dev.pharos.server.config.HttpOptions.MetricsDetail;
+import dev.pharos.server.config.ServerOptions.HttpOptions.MetricsDetail;
 import dev.pharos.server.observation.metrics.HealthMetrics.Probe;
 import dev.pharos.server.observation.metrics.ServerInfoMetrics.Alarm;
 import dev.pharos.server.observation.metrics.WatchMetrics.Direction;

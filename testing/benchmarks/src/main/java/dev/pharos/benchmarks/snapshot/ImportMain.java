@@ -3,7 +3,7 @@ package dev.pharos.benchmarks.snapshot;
 import dev.pharos.benchmarks.load.Options;
 import dev.pharos.benchmarks.load.ProcessUsage;
 import dev.pharos.benchmarks.load.ThreadUsage;
-import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.bbolt.BoltDatabaseWriter;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.ReceivedSnapshotFile;

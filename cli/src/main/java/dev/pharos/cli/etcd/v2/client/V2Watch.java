@@ -1,6 +1,7 @@
 package dev.pharos.cli.etcd.v2.client;
 
 import dev.pharos.cli.etcd.v2.client.V2Connection.Response;
+import dev.pharos.cli.etcd.v2.client.V2Response.V2KeysResult;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import java.time.Duration;
 import java.util.Optional;

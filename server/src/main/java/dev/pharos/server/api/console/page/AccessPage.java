@@ -4,6 +4,7 @@ import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.UserPermissions;
 import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.authpb.Role;
 import dev.pharos.wire.proto.authpb.User;

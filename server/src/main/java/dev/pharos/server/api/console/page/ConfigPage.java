@@ -15,6 +15,7 @@ import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.runtime.budget.JsonSize;
 import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.network.http.json.ProtobufJsonWriter;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.value.Bytes;

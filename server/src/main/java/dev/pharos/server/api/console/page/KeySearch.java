@@ -3,6 +3,7 @@ package dev.pharos.server.api.console.page;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;

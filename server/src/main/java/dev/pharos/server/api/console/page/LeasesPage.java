@@ -5,6 +5,7 @@ import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.lease.StoredLease;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Arrays;

@@ -169,4 +169,21 @@ public final class PageRenderer {
                     new PageRequest(sources, parameters, viewer, account, PROMETHEUS_TIME_LIMIT), maxChars);
         }
     }
+
+    /** A request of the console that can't be served. The message is for the user. */
+    public static final class PageException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final int status;
+
+        /** @param status the HTTP status of the response */
+        public PageException(int status, String message) {
+            super(message, null, false, false);
+            this.status = status;
+        }
+
+        public int status() {
+            return status;
+        }
+    }
 }

@@ -1,6 +1,7 @@
 package dev.pharos.server.api.console.page;
 
 import dev.pharos.kvstore.mvcc.ReadView;
+import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.diagnostics.ClusterSnapshot;
 import dev.pharos.server.diagnostics.KeyText;
 import dev.pharos.wire.internal.FairBudget.Account;

@@ -3,6 +3,7 @@ package dev.pharos.server.api.console.page;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.api.console.page.RegistryReader.Instance;
 import dev.pharos.wire.value.KeyRange;
 import java.util.LinkedHashSet;

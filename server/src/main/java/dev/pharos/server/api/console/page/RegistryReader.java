@@ -10,6 +10,7 @@ import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.MalformedValueException;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Map;

@@ -8,6 +8,7 @@ import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.api.console.page.RegistryReader.Instance;
 import dev.pharos.server.diagnostics.DeletionLog.Cause;
 import dev.pharos.server.diagnostics.DeletionLog.Deletion;

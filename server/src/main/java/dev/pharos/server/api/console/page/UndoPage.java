@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.backup.UndoPlan;
 import dev.pharos.kvstore.backup.UndoPlan.Step;
 import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.proto.pharospb.RevisionTime;
 import dev.pharos.wire.value.Bytes;

@@ -6,6 +6,8 @@ import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Envelope;
 import dev.pharos.raft.model.RaftMessage.Append;
+import dev.pharos.server.cluster.peer.connection.AppendStreamEncoder.AppendFrameType;
+import dev.pharos.server.cluster.peer.connection.FrameDecoder.DecodedMessageListener;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;

@@ -65,4 +65,13 @@ final class AppendStreamEncoder implements FrameEncoder {
                 : entries.get(entries.size() - 1).index();
         return new EntryId(append.term(), index);
     }
+
+    /** The first byte of a frame on a {@code msgapp} stream. */
+    static final class AppendFrameType {
+        static final int HEARTBEAT = 0;
+        static final int ENTRIES = 1;
+        static final int MESSAGE = 2;
+
+        private AppendFrameType() {}
+    }
 }

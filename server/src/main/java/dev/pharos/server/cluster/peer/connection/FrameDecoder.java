@@ -1,5 +1,6 @@
 package dev.pharos.server.cluster.peer.connection;
 
+import dev.pharos.raft.model.RaftMessage;
 import io.netty.buffer.ByteBuf;
 
 /** Decodes the frames of one stream. Owned by its event loop. */
@@ -14,4 +15,10 @@ public interface FrameDecoder {
 
     /** The memory that an incomplete frame takes. */
     long heldBytes();
+
+    /** Receives the Raft messages that a decoder reads. */
+    @FunctionalInterface
+    interface DecodedMessageListener {
+        void onMessage(RaftMessage message);
+    }
 }

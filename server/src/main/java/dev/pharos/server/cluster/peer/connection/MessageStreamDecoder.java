@@ -3,6 +3,7 @@ package dev.pharos.server.cluster.peer.connection;
 import dev.pharos.raft.codec.MessageCodec;
 import dev.pharos.raft.codec.ProtoReader;
 import dev.pharos.raft.model.RaftMessage;
+import dev.pharos.server.cluster.peer.connection.FrameDecoder.DecodedMessageListener;
 import io.netty.buffer.ByteBuf;
 
 /** Decodes the frames of a {@code message} stream. Owned by the event loop of the stream. */

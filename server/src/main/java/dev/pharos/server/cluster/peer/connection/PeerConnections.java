@@ -1,17 +1,31 @@
 package dev.pharos.server.cluster.peer.connection;
 
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import dev.pharos.raft.codec.MessageCodec;
+import dev.pharos.raft.codec.ProtoWriter;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Append;
 import dev.pharos.server.cluster.peer.connection.PeerStreamWriter.CloseMode;
 import dev.pharos.server.cluster.peer.connection.PeerStreamWriter.OfferResult;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -200,5 +214,197 @@ public final class PeerConnections {
     void reportDropped(String reason) {
         context.listener().sendFailed(member, reason);
         context.inbox().unreachable(member);
+    }
+
+    /**
+     * Whether the connections to a member work. When they fail, the Raft node is notified, so that it needn't wait for a
+     * timeout to notice that a leader has died. Thread-safe.
+     */
+    static final class PeerStatus {
+        private final long member;
+        private final PeerListener listener;
+        private final DeferredInbox inbox;
+        private OptionalLong activeSince = OptionalLong.empty();
+
+        PeerStatus(long member, PeerListener listener, DeferredInbox inbox) {
+            this.member = member;
+            this.listener = listener;
+            this.inbox = inbox;
+        }
+
+        synchronized void markActive() {
+            if (activeSince.isEmpty()) {
+                activeSince = OptionalLong.of(System.nanoTime());
+                listener.becameActive(member);
+            }
+        }
+
+        synchronized void markFailed(String reason) {
+            if (activeSince.isPresent()) {
+                activeSince = OptionalLong.empty();
+                listener.becameInactive(member, reason);
+                inbox.unreachable(member);
+            }
+        }
+
+        synchronized OptionalLong activeSince() {
+            return activeSince;
+        }
+    }
+
+    /**
+     * Sends Raft messages in POST requests, each message at most once. Owned by an event loop; {@link #post} and
+     * {@link #close} are thread-safe.
+     */
+    private static final class RaftMessagePoster {
+        private static final int MAX_OPEN_REQUESTS = 4;
+        private static final int MAX_QUEUED = 64;
+
+        private final PeerConnectionContext context;
+        private final long member;
+        private final PeerAddressRotation addresses;
+        private final PeerStatus status;
+        private final EventLoop loop;
+        private final PeerHttpRequest requests;
+        private final AtomicInteger pending = new AtomicInteger();
+        private final Queue<RaftMessage> queue = new ArrayDeque<>();
+        private int openRequests;
+        private volatile boolean closed;
+
+        RaftMessagePoster(PeerConnectionContext context, long member, PeerAddressRotation addresses, PeerStatus status) {
+            this.context = context;
+            this.member = member;
+            this.addresses = addresses;
+            this.status = status;
+            this.loop = context.dialer().nextLoop();
+            this.requests = new PeerHttpRequest(context, loop);
+        }
+
+        /** Queues a message; returns false if the queue is full. */
+        boolean post(RaftMessage message) {
+            if (closed || pending.incrementAndGet() > MAX_QUEUED + MAX_OPEN_REQUESTS) {
+                pending.decrementAndGet();
+                return false;
+            }
+            loop.execute(() -> {
+                queue.add(message);
+                sendNext();
+            });
+            return true;
+        }
+
+        private void sendNext() {
+            while (!closed && openRequests < MAX_OPEN_REQUESTS && !queue.isEmpty()) {
+                openRequests++;
+                send(queue.remove());
+            }
+        }
+
+        private void send(RaftMessage message) {
+            PeerUrl url = addresses.current().orElse(null);
+            if (url == null) {
+                onResponse(0, PeerResponse.failed("the member has no usable peer URL"));
+                return;
+            }
+            ProtoWriter content = new ProtoWriter();
+            MessageCodec.write(message, content);
+            requests.post(url, Unpooled.wrappedBuffer(content.array(), 0, content.size()), response -> {
+                if (response.status() != 204) {
+                    addresses.markFailed(url);
+                }
+                onResponse(content.size(), response);
+            });
+        }
+
+        private void onResponse(int bytes, PeerResponse response) {
+            openRequests--;
+            pending.decrementAndGet();
+            if (closed) {
+                return;
+            }
+            if (response.status() == 204) {
+                status.markActive();
+                context.listener().sent(member, bytes);
+            } else {
+                status.markFailed(response.reason());
+                if (response.hasResponse()) {
+                    context.listener()
+                            .rejected(member, response.status(), response.text().strip());
+                }
+                context.listener().sendFailed(member, response.reason());
+                context.inbox().unreachable(member);
+            }
+            sendNext();
+        }
+
+        void close() {
+            closed = true;
+            loop.execute(queue::clear);
+        }
+    }
+
+    /**
+     * Sends periodic probes to a member, to measure the round-trip time and the clock difference. Owned by an event loop.
+     */
+    private static final class Prober {
+        private final PeerConnectionContext context;
+        private final long member;
+        private final PeerAddressRotation addresses;
+        private final EventLoop loop;
+        private final PeerHttpRequest requests;
+        private @Nullable ScheduledFuture<?> schedule;
+
+        Prober(PeerConnectionContext context, long member, PeerAddressRotation addresses) {
+            this.context = context;
+            this.member = member;
+            this.addresses = addresses;
+            this.loop = context.dialer().nextLoop();
+            this.requests = new PeerHttpRequest(context, loop);
+        }
+
+        void start() {
+            long nanos = context.options().probeInterval().toNanos();
+            loop.execute(() -> schedule = loop.scheduleWithFixedDelay(this::probe, nanos, nanos, TimeUnit.NANOSECONDS));
+        }
+
+        void close() {
+            loop.execute(() -> {
+                if (schedule != null) {
+                    schedule.cancel(false);
+                }
+            });
+        }
+
+        private void probe() {
+            addresses
+                    .current()
+                    .ifPresent(url -> requests.probe(url, response -> {
+                        Instant now = Instant.now();
+                        if (response.status() == 200) {
+                            reportResult(response, now);
+                        } else {
+                            context.listener().probeFailed(member, response.reason());
+                        }
+                    }));
+        }
+
+        private void reportResult(PeerResponse response, Instant now) {
+            try {
+                String remoteTime = JsonParser.parseString(response.text())
+                        .getAsJsonObject()
+                        .get("Now")
+                        .getAsString();
+                Instant localTime = now.minus(response.took().dividedBy(2));
+                Duration clockDifference =
+                        Duration.between(localTime, OffsetDateTime.parse(remoteTime).toInstant());
+                context.listener().probed(member, response.took(), clockDifference);
+            } catch (JsonParseException
+                    | IllegalStateException
+                    | UnsupportedOperationException
+                    | NullPointerException
+                    | DateTimeParseException malformed) {
+                context.listener().probeFailed(member, "the response is malformed: " + malformed.getMessage());
+            }
+        }
     }
 }

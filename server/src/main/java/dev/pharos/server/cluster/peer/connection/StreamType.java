@@ -1,5 +1,6 @@
 package dev.pharos.server.cluster.peer.connection;
 
+import dev.pharos.server.cluster.peer.connection.FrameDecoder.DecodedMessageListener;
 import java.util.Arrays;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package dev.pharos.server.network.http.json;
 
+import dev.pharos.server.network.http.json.ProtobufJsonReader.InvalidJsonException;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

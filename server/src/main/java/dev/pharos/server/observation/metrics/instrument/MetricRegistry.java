@@ -131,4 +131,26 @@ public final class MetricRegistry {
             }
         }
     }
+
+    /** A metric whose value is read from a callback at each scrape. While the value is unknown, it has no sample. */
+    static final class CallbackMetric implements Instrument {
+        private final Supplier<OptionalDouble> source;
+
+        CallbackMetric(Supplier<OptionalDouble> source) {
+            this.source = source;
+        }
+
+        @Override
+        public void write(SampleWriter sampleWriter) {
+            source.get().ifPresent(value -> sampleWriter.sample(value));
+        }
+    }
+
+    /** A summary without quantiles: a sum and a count that are read from callbacks at each scrape. */
+    record Summary(DoubleSupplier sum, LongSupplier count) implements Instrument {
+        @Override
+        public void write(SampleWriter sampleWriter) {
+            sampleWriter.sumAndCount(sum.getAsDouble(), count.getAsLong());
+        }
+    }
 }

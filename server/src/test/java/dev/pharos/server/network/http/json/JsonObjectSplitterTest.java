@@ -3,6 +3,7 @@ package dev.pharos.server.network.http.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.server.network.http.json.ProtobufJsonReader.InvalidJsonException;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

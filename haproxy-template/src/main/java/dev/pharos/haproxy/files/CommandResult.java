@@ -1,8 +1,0 @@
-package dev.pharos.haproxy.files;
-
-/**
- * The result of a shell command.
- *
- * @param words the output, including warnings
- */
-public record CommandResult(boolean isAccepted, String words) {}
