@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * Shows the health, the metrics and the registrations of the agent. It has no users, so it only listens on loopback.
  * Thread-safe.
  */
-public final class AgentApi implements AutoCloseable {
+final class AgentApi implements AutoCloseable {
     private static final String SERVICES = "/v1/services";
     private static final int THREADS = 4;
     private static final int METRICS_SECONDS = 5;
@@ -58,7 +58,7 @@ public final class AgentApi implements AutoCloseable {
      * @param registered gives those that have come through Consul's API
      * @param sites the services of this agent's own site, and its links
      */
-    public record Sources(
+    record Sources(
             ServiceDefinitionFolder files,
             Supplier<List<ServiceDefinitionFolder.Status>> registered,
             SiteIndexes sites,
@@ -69,7 +69,7 @@ public final class AgentApi implements AutoCloseable {
         }
 
         /** Declares the metrics of the agent's state. Call it once. */
-        public void addMetrics() {
+        void addMetrics() {
             metrics.add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds)
                     .add(
                             "refusals",
@@ -112,7 +112,7 @@ public final class AgentApi implements AutoCloseable {
      *
      * @throws IOException if the address can't be used
      */
-    public AgentApi(InetSocketAddress address, Sources sources) throws IOException {
+    AgentApi(InetSocketAddress address, Sources sources) throws IOException {
         if (!address.getAddress().isLoopbackAddress()) {
             throw new IOException("the API has no users, so it only listens on loopback addresses such as 127.0.0.1");
         }

@@ -24,9 +24,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The flags of the etcd endpoint. Most have the names of {@code etcd grpc-proxy start}.
- */
+/** The flags of the etcd endpoint. Most have the names of {@code etcd grpc-proxy start}. */
 final class EndpointFlags {
     static final String DEFAULT_ADDRESS = "127.0.0.1:23790";
     private static final List<String> TLS_VERSIONS = List.of("TLS1.2", "TLS1.3");

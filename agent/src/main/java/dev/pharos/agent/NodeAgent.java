@@ -1,6 +1,6 @@
 package dev.pharos.agent;
 
-import dev.pharos.agent.compat.Front;
+import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.consul.ConsulApi;
 import dev.pharos.agent.compat.consul.LocalServices;
 import dev.pharos.agent.compat.eureka.EurekaApi;
@@ -137,12 +137,13 @@ final class NodeAgent {
     /** Returns the services of Consul's API, if that is on. */
     private Optional<LocalServices> openFronts(String urls, SiteIndexes sites, Client client, Registrar registrar)
             throws IOException {
-        Front.Registry registry = new Front.Registry(
+        CompatibilityServer.Registry registry = new CompatibilityServer.Registry(
                 sites.name(), keys, sites::catalog, () -> sites.links().toList(), options.maxStale);
         String defaultToken = options.fronts.defaultToken();
         Client callers = options.cluster.connectForProxy(
                 urls, Math.min(options.cluster.maxResponseBytes, AgentMemoryPlan.MAX_KEY_READ_BYTES));
-        Front front = own(new Front(registry, callers, defaultToken, options.dataDir, metrics, parts.memory()));
+        CompatibilityServer front =
+                own(new CompatibilityServer(registry, callers, defaultToken, options.dataDir, metrics, parts.memory()));
         Optional<LocalServices> registered = options.fronts.consulAddress.equals("off")
                 ? Optional.empty()
                 : Optional.of(own(new LocalServices(
@@ -160,7 +161,7 @@ final class NodeAgent {
         return registered;
     }
 
-    private void openFront(Front front, String product, String url, Supplier<HttpService.Handler> api)
+    private void openFront(CompatibilityServer front, String product, String url, Supplier<HttpService.Handler> api)
             throws IOException {
         String name = product.toLowerCase(Locale.ROOT);
         String flag = "--" + name + "-addr";

@@ -1,6 +1,5 @@
 /**
- * The program {@code pharos agent}: its commands, their options, and {@link dev.pharos.agent.NodeAgent}, which
- * assembles it.
+ * The program {@code pharos agent}: its commands, their options, and {@link NodeAgent}, which assembles it.
  *
  * <p>It knows the cluster only through the client, so it also works with etcd.
  *

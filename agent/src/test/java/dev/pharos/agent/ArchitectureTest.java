@@ -14,7 +14,16 @@ final class ArchitectureTest {
             .allow("compat.eureka", "memory", "compat")
             .allow("registration")
             .allow("compat.consul", "memory", "compat", "registration")
-            .allow(PackageMap.ENTRANCE, "memory", "compat", "etcd", "dns", "sites", "compat.eureka", "registration", "compat.consul");
+            .allow(
+                    PackageMap.ENTRANCE,
+                    "memory",
+                    "compat",
+                    "etcd",
+                    "dns",
+                    "sites",
+                    "compat.eureka",
+                    "registration",
+                    "compat.consul");
 
     @Test
     void the_agent_follows_the_architecture_rules() {

@@ -18,7 +18,14 @@ final class ArchitectureTest {
             .allow("pharos.operate", "frame", "pharos.services")
             .allow("pharos.backup", "frame.output", "frame", "pharos.services", "pharos.operate")
             .allow("pharos.cluster", "frame.output", "frame", "pharos.backup")
-            .allow("pharos", "frame", "pharos.services", "pharos.config", "pharos.operate", "pharos.backup", "pharos.cluster")
+            .allow(
+                    "pharos",
+                    "frame",
+                    "pharos.services",
+                    "pharos.config",
+                    "pharos.operate",
+                    "pharos.backup",
+                    "pharos.cluster")
             .allow("training", "frame", "etcd.etcdutl", "etcd", "pharos");
 
     @Test

@@ -12,23 +12,72 @@ final class ArchitectureTest {
             .allow("index")
             .allow("model")
             .allow("alarm", "model")
-            .allow("mvcc.record", "backend", "model")
+            .allow("mvcc", "failpoint", "backend", "index", "model")
             .allow("validation", "model")
             .allow("cluster", "model")
             .allow("lease", "failpoint", "model")
-            .allow("mvcc", "failpoint", "backend", "index", "model", "mvcc.record")
-            .allow("watch.protocol")
+            .allow("watch", "model")
             .allow("auth", "model", "validation", "lease")
-            .allow("v2store", "backend", "cluster", "mvcc")
-            .allow("watch", "model", "watch.protocol")
-            .allow("apply", "failpoint", "backend", "model", "alarm", "validation", "cluster", "lease", "mvcc", "auth", "v2store")
-            .allow("datadir", "backend", "bbolt", "cluster", "mvcc", "v2store")
-            .allow("backup", "backend", "bbolt", "model", "mvcc.record", "cluster", "auth", "v2store", "apply")
+            .allow("v2store", "backend", "mvcc", "cluster")
+            .allow(
+                    "apply",
+                    "failpoint",
+                    "backend",
+                    "model",
+                    "alarm",
+                    "mvcc",
+                    "validation",
+                    "cluster",
+                    "lease",
+                    "auth",
+                    "v2store")
+            .allow("datadir", "backend", "bbolt", "mvcc", "cluster", "v2store")
+            .allow("backup", "backend", "bbolt", "model", "mvcc", "cluster", "auth", "v2store", "apply")
             .allow("proposal", "model", "auth", "apply")
-            .allow("activestore", "failpoint", "backend", "model", "alarm", "cluster", "lease", "mvcc", "auth", "v2store", "apply", "datadir", "backup")
-            .allow("quota", "index", "model", "lease", "mvcc", "auth", "apply", "proposal")
-            .allow("offline", "backend", "bbolt", "model", "alarm", "cluster", "lease", "mvcc", "apply", "datadir", "backup", "activestore")
-            .allow("operations", "failpoint", "backend", "index", "model", "alarm", "validation", "cluster", "lease", "mvcc", "auth", "v2store", "apply", "proposal", "quota");
+            .allow(
+                    "activestore",
+                    "failpoint",
+                    "backend",
+                    "model",
+                    "alarm",
+                    "mvcc",
+                    "cluster",
+                    "lease",
+                    "auth",
+                    "v2store",
+                    "apply",
+                    "datadir",
+                    "backup")
+            .allow("quota", "index", "model", "mvcc", "lease", "auth", "apply", "proposal")
+            .allow(
+                    "offline",
+                    "backend",
+                    "bbolt",
+                    "model",
+                    "alarm",
+                    "mvcc",
+                    "cluster",
+                    "lease",
+                    "apply",
+                    "datadir",
+                    "backup",
+                    "activestore")
+            .allow(
+                    "operations",
+                    "failpoint",
+                    "backend",
+                    "index",
+                    "model",
+                    "alarm",
+                    "mvcc",
+                    "validation",
+                    "cluster",
+                    "lease",
+                    "auth",
+                    "v2store",
+                    "apply",
+                    "proposal",
+                    "quota");
 
     @Test
     void kvstore_follows_the_architecture_rules() {

@@ -17,7 +17,18 @@ final class ArchitectureTest {
             .allow("transport", "model")
             .allow("storage", "storage.disk", "check", "model", "codec")
             .allow("core", "check", "model", "codec", "log", "quorum")
-            .allow("node", "check", "error", "model", "codec", "log", "quorum", "statemachine", "transport", "storage", "core");
+            .allow(
+                    "node",
+                    "check",
+                    "error",
+                    "model",
+                    "codec",
+                    "log",
+                    "quorum",
+                    "statemachine",
+                    "transport",
+                    "storage",
+                    "core");
 
     @Test
     void raft_follows_the_architecture_rules() {

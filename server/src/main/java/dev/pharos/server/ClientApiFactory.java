@@ -70,7 +70,8 @@ record ClientApiFactory(
         return context.componentOptions().memory();
     }
 
-    GrpcServerConfig createGrpc(WatchHub watchHub, WebConsole console, RevisionTimeline timeline, AccountsHistory accounts, ServerLog log) {
+    GrpcServerConfig createGrpc(
+            WatchHub watchHub, WebConsole console, RevisionTimeline timeline, AccountsHistory accounts, ServerLog log) {
         List<ServerServiceDefinition> definitions = new ArrayList<>(services.definitions());
         definitions.add(console.grpcService());
         definitions.add(new BackupService(

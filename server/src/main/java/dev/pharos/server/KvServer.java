@@ -469,7 +469,8 @@ public final class KvServer implements AutoCloseable {
         observers.registry().start(member, apis.traffic());
         GrpcServiceSet services = apis.services();
         V2Api v2 = resources.register(apis.createV2(network, peerStatistics));
-        GrpcServerConfig grpc = apis.createGrpc(observers.waiting().hub(), console, diagnostics.monitor().timeline(), accounts, log);
+        GrpcServerConfig grpc = apis.createGrpc(
+                observers.waiting().hub(), console, diagnostics.monitor().timeline(), accounts, log);
         InProcessGrpcServer inProcessServer = clientResources.register(InProcessGrpcServer.open(grpc));
         Monitoring monitoring =
                 new Monitoring(health, new HealthMetricsRecorder(metrics.health()), metrics::write, pools.readers());
@@ -507,9 +508,7 @@ public final class KvServer implements AutoCloseable {
         return member.status().leader();
     }
 
-    /**
-     * Stops serving, lets calls in progress finish, and makes all data durable. Later calls do nothing.
-     */
+    /** Stops serving, lets calls in progress finish, and makes all data durable. Later calls do nothing. */
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
@@ -522,8 +521,8 @@ public final class KvServer implements AutoCloseable {
     }
 
     /**
-     * The WAL and the snapshots of a member that starts. Closes them after a failed start, unless the Raft node owns them
-     * already. One thread.
+     * The WAL and the snapshots of a member that starts. Closes them after a failed start, unless the Raft node owns
+     * them already. One thread.
      */
     private static final class RaftStorage implements AutoCloseable {
         private final MemberStorage storage;

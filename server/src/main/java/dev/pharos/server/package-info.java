@@ -1,6 +1,6 @@
 /**
- * The server program and the composition of a member. {@link dev.pharos.server.KvServer} is the one place where the
- * components are put together, {@link dev.pharos.server.ServerMain} is the command-line program around it.
+ * The server program and the composition of a member. {@link KvServer} is the one place where the components are put
+ * together, {@link ServerMain} is the command-line program around it.
  *
  * <p>Threads: the thread that starts or stops the server; the components have their own threads.
  */

@@ -17,7 +17,7 @@ final class ArchitectureTest {
                     "observation.log",
                     "observation.usage",
                     "config",
-                    "observation.metrics.*",
+                    "observation.metrics",
                     "network.*",
                     "observation.health",
                     "config.resources",

@@ -1,5 +1,7 @@
 package dev.pharos.agent.compat;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.agent.memory.AgentMemoryPlan;
@@ -17,7 +19,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.zip.GZIPOutputStream;
@@ -76,7 +77,7 @@ public final class AnswerCache {
         Account held = hold(tenant, question.heldBytes());
         Answer waiting = new Answer(version, reply, 0);
         answers.put(key, waiting);
-        Future<?> unused = reply.whenComplete((done, failure) -> {
+        detach(reply.whenComplete((done, failure) -> {
             held.close();
             answers.asMap()
                     .replace(
@@ -86,7 +87,7 @@ public final class AnswerCache {
                                     version,
                                     reply,
                                     done == null ? 0 : done.body().remaining()));
-        });
+        }));
         try {
             return reply.completeAsync(
                     () -> key.isCompressed() ? compress(render.get()) : render.get(), renderer.of(tenant));

@@ -26,7 +26,7 @@ import java.util.TreeMap;
  */
 public final class JsonFields {
     /** Far more than a registration needs, which must fit into an instance's key twice. */
-    public static final int MAX_LENGTH = 32 << 10;
+    static final int MAX_LENGTH = 32 << 10;
 
     public static final int MAX_DEPTH = 16;
 

@@ -21,7 +21,7 @@ public record User(String name, String token, Client client, Rights rights) {
     }
 
     /** Returns who is charged for a request. */
-    public Tenant tenant(Request request) {
+    Tenant tenant(Request request) {
         return isGuest() ? request.client() : new Tenant(Tenant.Kind.USER, name);
     }
 
@@ -54,7 +54,7 @@ public record User(String name, String token, Client client, Rights rights) {
 
     /** The keys that a user may read and write. */
     public record Rights(List<KeyRange> readable, List<KeyRange> writable) {
-        public static final Rights ALL = new Rights(List.of(KeyRange.all()), List.of(KeyRange.all()));
+        static final Rights ALL = new Rights(List.of(KeyRange.all()), List.of(KeyRange.all()));
 
         public boolean mayRead(KeyRange keys) {
             return readable.stream().anyMatch(granted -> granted.covers(keys));

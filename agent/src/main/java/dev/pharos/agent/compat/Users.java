@@ -1,5 +1,7 @@
 package dev.pharos.agent.compat;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.agent.compat.User.Rights;
@@ -186,7 +188,7 @@ final class Users implements AutoCloseable {
         if (first == null) {
             first = logins.submit(token.substring(0, token.indexOf(':')), address, () -> tryFirst(token))
                     .whenComplete((user, failure) -> pending.remove(token));
-            pending.put(token, first);
+            detach(pending.put(token, first));
         }
         return first;
     }
@@ -310,13 +312,12 @@ final class Users implements AutoCloseable {
                 CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, loop)
                         .execute(() -> answer.complete(old));
             }
-            Future<?> unused =
-                    question.get().whenCompleteAsync((value, failure) -> onAnswer(value, failure, answer), loop);
+            detach(question.get().whenCompleteAsync((value, failure) -> onAnswer(value, failure, answer), loop));
         }
 
         /** A caller can make the members refuse logins as too many, and must not keep an old password that way. */
         private boolean stillHolds(Throwable failure) {
-            return Front.isOutage(failure)
+            return CompatibilityServer.isOutage(failure)
                     || (!(CompletionCause.of(failure) instanceof RefusedException)
                             && System.nanoTime() - confirmedAt < OVERLOAD_TOLERANCE.toNanos());
         }
@@ -342,14 +343,12 @@ final class Users implements AutoCloseable {
 
     /**
      * Paces the logins of callers. The members refuse an address from which more than five wrong passwords come in a
-     * second, or one for the same name, and all callers share the agent's address with the agent itself. So a few logins
-     * run at a time, one for each name, and a failed one keeps its place for a second.
+     * second, or one for the same name, and all callers share the agent's address with the agent itself. So a few
+     * logins run at a time, one for each name, and a failed one keeps its place for a second.
      *
-     * <p>Addresses take turns. The newest login of an address comes first, so a burst of guesses delays nobody after it.
-     * Belongs to the event loop.
+     * <p>Addresses take turns. The newest login of an address comes first, so a burst of guesses delays nobody after
+     * it. Belongs to the event loop.
      */
-    // The ignored futures are the last stages of their chains.
-    @SuppressWarnings("FutureReturnValueIgnored")
     static final class LoginQueue {
         private static final int MAX_RUNNING = 4;
         private static final int MAX_WAITING = 200;
@@ -372,7 +371,7 @@ final class Users implements AutoCloseable {
             String address = client.name().startsWith("127.") ? "loopback" : client.name();
             Attempt attempt = new Attempt(name, new CompletableFuture<>());
             waiting.addFirst(address, attempt, MAX_WAITING).ifPresent(oldest -> refuse(address, oldest));
-            loop.schedule(() -> refuse(address, attempt), WAIT_SECONDS, TimeUnit.SECONDS);
+            detach(loop.schedule(() -> refuse(address, attempt), WAIT_SECONDS, TimeUnit.SECONDS));
             loop.execute(this::startMore);
             return attempt.turn()
                     .thenCompose(started -> login.get()
@@ -391,7 +390,8 @@ final class Users implements AutoCloseable {
         }
 
         private void startMore() {
-            Attempt next = running.size() < MAX_RUNNING ? waiting.poll(attempt -> !running.contains(attempt.name())) : null;
+            Attempt next =
+                    running.size() < MAX_RUNNING ? waiting.poll(attempt -> !running.contains(attempt.name())) : null;
             if (next != null) {
                 running.add(next.name());
                 next.turn().complete(null);

@@ -1,5 +1,7 @@
 package dev.pharos.agent.dns;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.agent.dns.DnsResponder.Transport;
 import dev.pharos.wire.internal.EventLoopShutdown;
 import dev.pharos.wire.internal.Tenant;
@@ -38,8 +40,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Serves DNS at one address, over UDP and TCP, on one thread. Thread-safe. */
-// A failed write needs no handling: the client asks again.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class DnsServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(DnsServer.class.getName());
     private static final int MAX_TCP_CONNECTIONS = 256;
@@ -113,7 +113,7 @@ public final class DnsServer implements AutoCloseable {
             Channel oldest = Collections.max(byAddress.values(), Comparator.comparingInt(List::size))
                     .get(0);
             connections.remove(oldest);
-            oldest.close();
+            detach(oldest.close());
         }
         connections.add(connection);
         connection.closeFuture().addListener(closed -> connections.remove(connection));
@@ -124,10 +124,10 @@ public final class DnsServer implements AutoCloseable {
         protected void channelRead0(ChannelHandlerContext ctx, DatagramPacket packet) {
             InetSocketAddress sender = packet.sender();
             if (ctx.channel().isWritable()) {
-                responder
+                detach(responder
                         .respond(ByteBufUtil.getBytes(packet.content()), Transport.UDP)
-                        .thenAccept(response -> response.ifPresent(
-                                bytes -> ctx.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(bytes), sender))));
+                        .thenAccept(response -> response.ifPresent(bytes ->
+                                ctx.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(bytes), sender)))));
             }
         }
 
@@ -141,19 +141,19 @@ public final class DnsServer implements AutoCloseable {
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, ByteBuf question) {
             if (!ctx.channel().isWritable()) {
-                ctx.close();
+                detach(ctx.close());
                 return;
             }
-            responder
+            detach(responder
                     .respond(ByteBufUtil.getBytes(question), Transport.TCP)
                     .thenAccept(response -> response.ifPresentOrElse(
-                            bytes -> ctx.writeAndFlush(Unpooled.wrappedBuffer(bytes)), ctx::close));
+                            bytes -> ctx.writeAndFlush(Unpooled.wrappedBuffer(bytes)), ctx::close)));
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
             LOG.log(System.Logger.Level.DEBUG, "closing a DNS connection", failure);
-            ctx.close();
+            detach(ctx.close());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pharos.agent.dns;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -44,8 +45,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Catalogs are opened and closed one at a time, on callback threads.
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class FollowedServices implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(FollowedServices.class.getName());
@@ -148,7 +147,7 @@ public final class FollowedServices implements AutoCloseable {
         } else {
             isOnDemand = options.maxCopiedKeys() == 0 || Files.exists(options.pulseFile());
             savedServices().forEach(this::follow);
-            openPulse().ready().thenRun(this::measure);
+            detach(openPulse().ready().thenRun(this::measure));
         }
     }
 
@@ -169,7 +168,7 @@ public final class FollowedServices implements AutoCloseable {
     }
 
     private void measure() {
-        client.kv()
+        detach(client.kv()
                 .async()
                 .get(Get.prefix(options.storedKeys().rootPrefix()).countOnly())
                 .whenCompleteAsync(
@@ -186,7 +185,7 @@ public final class FollowedServices implements AutoCloseable {
                                 followOnDemand(found.count());
                             }
                         },
-                        serial);
+                        serial));
     }
 
     private void stopFollowingOnDemand() {
@@ -203,10 +202,13 @@ public final class FollowedServices implements AutoCloseable {
         delete(options.pulseFile());
         Copy copy = new Copy(options.keys().rootPrefix(), options.file());
         whole = copy;
-        copy.catalog
+        detach(copy.catalog
                 .ready()
                 .thenAccept(services -> LOG.log(
-                        System.Logger.Level.INFO, "{0} has answered; services: {1}", options.label(), services.size()));
+                        System.Logger.Level.INFO,
+                        "{0} has answered; services: {1}",
+                        options.label(),
+                        services.size())));
         copy.catalog.addListener(update -> serial.execute(() -> {
             int keys = copy.catalog.rawSnapshot().size();
             if (keys > options.maxCopiedKeys() && whole == copy && copy.catalog.isReady() && !isClosed) {
@@ -277,14 +279,14 @@ public final class FollowedServices implements AutoCloseable {
         CompletableFuture<Void> done =
                 new CompletableFuture<Void>().completeOnTimeout(null, SEARCH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         searches.put(name, new Search(now, done, previous == null ? OptionalLong.empty() : previous.absentAt()));
-        client.kv()
+        detach(client.kv()
                 .async()
                 .withTimeout(SEARCH_TIMEOUT)
                 .get(Get.prefix(options.storedKeys().servicePrefix(name)).countOnly())
                 .thenComposeAsync(
                         found -> onFound(name, found.count(), new Search(now, done, OptionalLong.of(now))), serial)
-                .whenComplete((loaded, failure) -> done.complete(null));
-        done.thenRun(searchPermits::release);
+                .whenComplete((loaded, failure) -> done.complete(null)));
+        detach(done.thenRun(searchPermits::release));
         return done;
     }
 
@@ -308,7 +310,7 @@ public final class FollowedServices implements AutoCloseable {
     }
 
     /** Returns how long ago the registry has answered. */
-    public Duration age() {
+    Duration age() {
         Copy all = whole;
         PrefixCache own = pulse;
         if (all != null) {
@@ -370,11 +372,11 @@ public final class FollowedServices implements AutoCloseable {
                             client, new ServiceCatalog.Source(options.site(), options.keys(), prefix), kept);
             catalog.addListener(this::enqueue);
             // An empty registry causes no update. A full one must not count as filled before its services are here.
-            catalog.ready().thenAccept(first -> {
+            detach(catalog.ready().thenAccept(first -> {
                 if (first.isEmpty()) {
                     filled.complete(null);
                 }
-            });
+            }));
         }
 
         /** Updates are merged while they wait, because each one would keep its version of the instances in memory. */

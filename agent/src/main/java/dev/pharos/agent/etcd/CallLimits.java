@@ -1,5 +1,7 @@
 package dev.pharos.agent.etcd;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.protobuf.Descriptors.Descriptor;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.runtime.budget.ChargedCall;
@@ -22,7 +24,6 @@ import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
@@ -108,7 +109,7 @@ final class CallLimits implements ServerInterceptor {
     private static void reset(Channel connection, GrpcHttp2ConnectionHandler grpc, Http2Stream stream) {
         ChannelHandlerContext ctx = connection.pipeline().context(grpc);
         if (ctx != null && stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
-            ChannelFuture unused = grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise());
+            detach(grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise()));
             ctx.flush();
         }
     }

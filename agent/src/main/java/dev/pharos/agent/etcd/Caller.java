@@ -12,8 +12,8 @@ import java.util.TreeMap;
  *
  * @param credentials the values of each header, in their order
  */
-public record Caller(Map<String, List<String>> credentials) {
-    public static final Caller ANONYMOUS = new Caller(Map.of());
+record Caller(Map<String, List<String>> credentials) {
+    static final Caller ANONYMOUS = new Caller(Map.of());
 
     private static final List<Metadata.Key<String>> HEADERS = List.of(header("token"), header("authorization"));
 

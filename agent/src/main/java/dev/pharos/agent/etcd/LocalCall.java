@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** A call of a local client, with its messages as bytes. It ends once; whatever is sent later is dropped. */
-public abstract class LocalCall extends ServerCall.Listener<byte[]> {
+abstract class LocalCall extends ServerCall.Listener<byte[]> {
 
     private final ServerCall<byte[], byte[]> call;
     private final Caller caller;
@@ -51,12 +51,12 @@ public abstract class LocalCall extends ServerCall.Listener<byte[]> {
         return requiresLeader;
     }
 
-    public final boolean isEnded() {
+    final boolean isEnded() {
         return isEnded;
     }
 
     /** Whether the client takes another response without buffering. */
-    public final boolean isReady() {
+    final boolean isReady() {
         return !isEnded && call.isReady();
     }
 
@@ -91,12 +91,12 @@ public abstract class LocalCall extends ServerCall.Listener<byte[]> {
         }
     }
 
-    public final void end(Status status) {
+    final void end(Status status) {
         end(status, new Metadata());
     }
 
     /** Doesn't change the trailers, so several calls may end with the same ones. */
-    public final void end(Status status, Metadata trailers) {
+    final void end(Status status, Metadata trailers) {
         if (!isEnded) {
             isEnded = true;
             Metadata copy = new Metadata();

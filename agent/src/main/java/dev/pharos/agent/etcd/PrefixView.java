@@ -1,5 +1,7 @@
 package dev.pharos.agent.etcd;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.client.internal.channel.RequestStream;
 import dev.pharos.client.internal.channel.RpcRequest;
@@ -31,7 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
@@ -236,9 +237,9 @@ final class PrefixView {
     }
 
     private <Q, A> void call(MethodDescriptor<Q, A> method, Q request, BiConsumer<@Nullable A, Throwable> callback) {
-        Future<?> unused = upstream.channel()
+        detach(upstream.channel()
                 .call(RpcRequest.idempotent(method, request, CALL_TIMEOUT))
-                .whenCompleteAsync(callback, upstream.loop());
+                .whenCompleteAsync(callback, upstream.loop()));
     }
 
     private void retry(String problem) {

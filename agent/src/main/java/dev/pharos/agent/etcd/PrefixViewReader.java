@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *       were written before it was checked; in a cluster without users, also those just after.
  * </ul>
  */
-public final class PrefixViewReader {
+final class PrefixViewReader {
     private static final long PERMISSION_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long STALE_PERMISSION_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final Duration AWAY_AFTER = Duration.ofSeconds(1);
@@ -40,7 +40,7 @@ public final class PrefixViewReader {
     private static final int MAX_PERMISSIONS = 10_000;
 
     /** A range request of a local client. Exactly one of the last three methods is called. */
-    public interface Read {
+    interface Read {
         RangeRequest request();
 
         Caller caller();
@@ -81,7 +81,7 @@ public final class PrefixViewReader {
      *
      * @param maxBytes of the keys of one prefix
      */
-    public PrefixViewReader(Upstream upstream, ReadProbes probes, List<Bytes> prefixes, long maxBytes) {
+    PrefixViewReader(Upstream upstream, ReadProbes probes, List<Bytes> prefixes, long maxBytes) {
         this.upstream = upstream;
         this.probes = probes;
         this.views = prefixes.stream()
@@ -90,7 +90,7 @@ public final class PrefixViewReader {
                 .toList();
     }
 
-    public void start() {
+    void start() {
         views.forEach(PrefixView::load);
         views.forEach(this::checkInBackground);
     }
@@ -117,36 +117,36 @@ public final class PrefixViewReader {
     }
 
     /** Returns the number of reads that the views have answered. */
-    public long localReads() {
+    long localReads() {
         return localReads;
     }
 
     /** Returns how many of those were answered while the cluster was away. */
-    public long staleReads() {
+    long staleReads() {
         return staleReads;
     }
 
     /** Returns the number of views that are receiving their changes. */
-    public long liveViews() {
+    long liveViews() {
         return views.stream().filter(PrefixView::isLive).count();
     }
 
     /** Returns the memory that the views take. Thread-safe. */
-    public long heldBytes() {
+    long heldBytes() {
         return views.stream().mapToLong(PrefixView::heldBytes).sum();
     }
 
     /** Returns the reasons why the cluster doesn't let the agent follow prefixes. Thread-safe. */
-    public List<String> refusals() {
+    List<String> refusals() {
         return views.stream().flatMap(view -> view.refusal().stream()).toList();
     }
 
     /** Called when a local client may have changed users or roles. The next reads check their permissions again. */
-    public void onAuthChanged() {
+    void onAuthChanged() {
         authChanges++;
     }
 
-    public void read(Read read) {
+    void read(Read read) {
         PrefixView view = findView(keysOf(read));
         if (view == null || !SortedKeyValues.canAnswer(read.request())) {
             read.forward();

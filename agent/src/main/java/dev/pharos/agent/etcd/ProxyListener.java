@@ -56,7 +56,7 @@ public final class ProxyListener implements AutoCloseable {
     }
 
     /** Starts to listen. The event loop runs all connections and calls. */
-    public static ProxyListener open(
+    static ProxyListener open(
             Options options, AgentMemoryPlan memory, EventLoop loop, HandlerRegistry methods, HttpService.Handler pages)
             throws IOException {
         Pings pings = options.pings();
@@ -90,12 +90,12 @@ public final class ProxyListener implements AutoCloseable {
     }
 
     /** Stops listening, and closes each connection when its calls have ended. */
-    public void refuseNewCalls() {
+    void refuseNewCalls() {
         server.shutdown();
     }
 
     /** Waits until all connections are closed, and returns whether they are. */
-    public boolean awaitClosed(Duration timeout) throws InterruptedException {
+    boolean awaitClosed(Duration timeout) throws InterruptedException {
         return server.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.agent.etcd;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -17,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +73,7 @@ public final class ProxyMembers implements AutoCloseable {
         entry.addProperty("Metadata", metadata.toString());
         Put put =
                 Put.of(options.prefix() + "/" + options.url(), entry.toString()).withLease(lease.id());
-        Future<?> unused = client.kv().async().put(put).whenComplete((done, failure) -> {
+        detach(client.kv().async().put(put).whenComplete((done, failure) -> {
             if (failure != null && !lease.lost().isDone()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
@@ -81,7 +82,7 @@ public final class ProxyMembers implements AutoCloseable {
                 CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS)
                         .execute(() -> register(lease));
             }
-        });
+        }));
     }
 
     MemberListResponse list() {

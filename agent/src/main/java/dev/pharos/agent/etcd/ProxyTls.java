@@ -1,5 +1,7 @@
 package dev.pharos.agent.etcd;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.wire.internal.tls.PemFiles;
 import dev.pharos.wire.internal.tls.ReloadingFiles;
 import io.netty.channel.Channel;
@@ -120,8 +122,6 @@ public final class ProxyTls {
     }
 
     /** Lets data pass only after a handshake with a certificate that isn't revoked. */
-    // The pipeline shows that the channel is closed.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private final class HandshakeCheck extends ChannelInboundHandlerAdapter {
         private final SslHandler tls;
         private final List<CRL> revocations;
@@ -170,7 +170,7 @@ public final class ProxyTls {
                         ctx.channel().remoteAddress(),
                         reason);
             }
-            ctx.close();
+            detach(ctx.close());
         }
     }
 }

@@ -31,14 +31,14 @@ import java.util.function.Consumer;
  * branches, so it costs them the same for any number of keys. Equal probes share a request, but only one that is sent
  * after they were made: an earlier one could miss a write that the caller has seen.
  */
-public final class ReadProbes {
+final class ReadProbes {
     private static final long TIMEOUT_SECONDS = 10;
 
     /** The pause after a shared request. Without it, a nearby cluster would be asked again for every few reads. */
     private static final Duration BUSY_PAUSE = Duration.ofMillis(1);
 
     /** How current the revision must be. */
-    public enum Consistency {
+    enum Consistency {
         LINEARIZABLE,
         SERIALIZABLE
     }
@@ -49,15 +49,15 @@ public final class ReadProbes {
      * @param keys that the caller must be allowed to read; empty to ask only for the revision
      * @param pastRevision that must be neither compacted nor in the future; 0 for none
      */
-    public record Probe(Caller caller, Optional<KeyRange> keys, Consistency consistency, long pastRevision) {
+    record Probe(Caller caller, Optional<KeyRange> keys, Consistency consistency, long pastRevision) {
         /** Servers answer a transaction without operations also if it has no token. */
-        public static final Probe REVISION = new Probe(Caller.ANONYMOUS, Optional.empty(), Consistency.SERIALIZABLE, 0);
+        static final Probe REVISION = new Probe(Caller.ANONYMOUS, Optional.empty(), Consistency.SERIALIZABLE, 0);
 
-        public static Probe of(Caller caller, KeyRange keys, Consistency consistency) {
+        static Probe of(Caller caller, KeyRange keys, Consistency consistency) {
             return new Probe(caller, Optional.of(keys), consistency, 0);
         }
 
-        public Probe withPastRevision(long revision) {
+        Probe withPastRevision(long revision) {
             return new Probe(caller, keys, consistency, revision);
         }
 
@@ -84,9 +84,9 @@ public final class ReadProbes {
      *
      * @param header has the revision; empty unless the status is OK
      */
-    public record Result(Status status, Metadata trailers, ResponseHeader header) {
+    record Result(Status status, Metadata trailers, ResponseHeader header) {
         /** Whether no member has answered, so that nothing is known about the caller's permissions. */
-        public boolean isUnavailable() {
+        boolean isUnavailable() {
             return status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
         }
     }
@@ -96,12 +96,12 @@ public final class ReadProbes {
     /** Has an entry while a request is scheduled or running, with those who wait for the next one. */
     private final Map<Probe, List<Consumer<Result>>> waiting = new HashMap<>();
 
-    public ReadProbes(Upstream upstream) {
+    ReadProbes(Upstream upstream) {
         this.upstream = upstream;
     }
 
     /** Calls back once, and never before this method has returned. */
-    public void ask(Probe probe, Consumer<Result> callback) {
+    void ask(Probe probe, Consumer<Result> callback) {
         waiting.computeIfAbsent(probe, first -> {
                     upstream.loop().execute(() -> send(probe));
                     return new ArrayList<>();

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Serves the watches of all local clients from as few watches on the cluster as possible. Callers share a feed only if
  * they have the same credentials, so the cluster itself decides who may see each event.
  */
-public final class SharedWatches {
+final class SharedWatches {
     private static final long MAX_FEED_HISTORY_BYTES = 4 << 20;
 
     private final Upstream upstream;
@@ -38,7 +38,7 @@ public final class SharedWatches {
      *
      * @param followed ranges within which watches of different keys also share a feed
      */
-    public SharedWatches(Upstream upstream, ReadProbes probes, List<KeyRange> followed, int maxSharedFeeds) {
+    SharedWatches(Upstream upstream, ReadProbes probes, List<KeyRange> followed, int maxSharedFeeds) {
         this.maxSharedFeeds = maxSharedFeeds;
         this.upstream = upstream;
         this.probes = probes;
@@ -46,19 +46,19 @@ public final class SharedWatches {
     }
 
     /** Begins to serve a call of {@code Watch.Watch}. */
-    public LocalCall startCall(ServerCall<byte[], byte[]> call, Metadata headers) {
+    LocalCall startCall(ServerCall<byte[], byte[]> call, Metadata headers) {
         LocalWatchStream stream = new LocalWatchStream(call, headers, this, upstream, probes);
         stream.start();
         return stream;
     }
 
     /** Returns the number of watches on the cluster. */
-    public int feedCount() {
+    int feedCount() {
         return sharedFeeds.size() + privateFeeds.size();
     }
 
     /** Returns the number of watches of local clients. */
-    public int watchCount() {
+    int watchCount() {
         return watchCount;
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.agent.etcd;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.wire.internal.EventLoopShutdown;
 import dev.pharos.wire.internal.SrvRecord;
 import io.netty.bootstrap.Bootstrap;
@@ -37,8 +39,6 @@ import java.util.concurrent.ThreadLocalRandom;
  * Forwards TCP connections to the members without looking into them, like {@code etcd gateway}. TLS and client
  * certificates therefore work from end to end. Its event loop owns all fields.
  */
-// The pipeline shows that a channel is closed, and the other ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class TcpGateway implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(TcpGateway.class.getName());
     private static final int CONNECT_MILLIS = 2000;
@@ -88,7 +88,7 @@ public final class TcpGateway implements AutoCloseable {
 
     private void connect(Channel client, List<SrvRecord> untried) {
         if (untried.isEmpty()) {
-            client.close();
+            detach(client.close());
             return;
         }
         SrvRecord member = choose(untried);
@@ -100,9 +100,9 @@ public final class TcpGateway implements AutoCloseable {
                 .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .handler(new Pipe(client));
-        CompletableFuture.supplyAsync(() -> new InetSocketAddress(member.host(), member.port()), resolver)
+        detach(CompletableFuture.supplyAsync(() -> new InetSocketAddress(member.host(), member.port()), resolver)
                 .thenAccept(address -> outgoing.connect(address)
-                        .addListener((ChannelFutureListener) result -> onConnected(client, member, result, untried)));
+                        .addListener((ChannelFutureListener) result -> onConnected(client, member, result, untried))));
     }
 
     private void onConnected(Channel client, SrvRecord member, ChannelFuture result, List<SrvRecord> untried) {
@@ -111,7 +111,7 @@ public final class TcpGateway implements AutoCloseable {
             client.pipeline().addLast(new Pipe(result.channel()));
             client.config().setAutoRead(true);
             if (!client.isOpen()) {
-                result.channel().close();
+                detach(result.channel().close());
             }
             return;
         }
@@ -179,7 +179,7 @@ public final class TcpGateway implements AutoCloseable {
             if (event instanceof ChannelInputShutdownEvent) {
                 DuplexChannel peer = (DuplexChannel) other;
                 peer.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> {
-                    peer.shutdownOutput();
+                    detach(peer.shutdownOutput());
                     if (peer.isInputShutdown()) {
                         channelInactive(ctx);
                     }
@@ -194,7 +194,7 @@ public final class TcpGateway implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            ctx.close();
+            detach(ctx.close());
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.agent.etcd;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.ForwardedCall;
 import dev.pharos.client.internal.channel.LeaderRequirement;
@@ -12,16 +14,15 @@ import io.grpc.MethodDescriptor;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** The cluster as the endpoint sees it, and the event loop that runs the whole endpoint. */
-public final class Upstream {
+final class Upstream {
     /**
      * How long a call waits for a member. An election takes less, and {@code etcdctl} still waits for the error, which
      * says what is wrong.
      */
-    public static final Duration MAX_WAIT = Duration.ofSeconds(4);
+    static final Duration MAX_WAIT = Duration.ofSeconds(4);
 
     private final FairBudget responseMemory;
     private final ClusterChannel channel;
@@ -29,27 +30,27 @@ public final class Upstream {
     private long newestRevision;
     private boolean isAway;
 
-    public Upstream(ClusterChannel channel, FairBudget responseMemory) {
+    Upstream(ClusterChannel channel, FairBudget responseMemory) {
         this.responseMemory = responseMemory;
         this.channel = channel;
         this.loop = (EventLoop) channel.eventLoop();
     }
 
-    public ClusterChannel channel() {
+    ClusterChannel channel() {
         return channel;
     }
 
-    public EventLoop loop() {
+    EventLoop loop() {
         return loop;
     }
 
     /** Runs a task on the event loop after a delay. */
-    public void later(Duration delay, Runnable task) {
-        Future<?> unused = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    void later(Duration delay, Runnable task) {
+        detach(loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     /** Opens a stream with the permissions of a caller. It fails when its member is lost or has no leader. */
-    public <Q, A> ForwardedCall<Q, A> openStream(
+    <Q, A> ForwardedCall<Q, A> openStream(
             MethodDescriptor<Q, A> method, Caller caller, ClientCall.Listener<A> listener) {
         return channel.forward(
                 method,
@@ -59,34 +60,34 @@ public final class Upstream {
     }
 
     /** Whether a member has been asked in vain, and none has answered since. */
-    public boolean isAway() {
+    boolean isAway() {
         return isAway;
     }
 
-    public void markAway() {
+    void markAway() {
         isAway = true;
     }
 
-    public void markAnswered() {
+    void markAnswered() {
         isAway = false;
     }
 
     /** Opens an account for responses and events that wait for a local client. */
-    public Account openResponseAccount(LocalCall call) {
+    Account openResponseAccount(LocalCall call) {
         return responseMemory.open(Tenant.of(call.client()), call.client());
     }
 
     /** Returns the highest revision that a local client has been told of. No later read may be older. */
-    public long newestRevision() {
+    long newestRevision() {
         return newestRevision;
     }
 
-    public void observeRevision(long revision) {
+    void observeRevision(long revision) {
         newestRevision = Math.max(newestRevision, revision);
     }
 
     /** Called when the cluster's revision has gone back, as after a restore from a backup. */
-    public void resetRevision(long revision) {
+    void resetRevision(long revision) {
         newestRevision = revision;
     }
 }

@@ -59,7 +59,7 @@ public final class AgentMemoryPlan implements AutoCloseable {
     public static final int HTTP_CONNECTION_BYTES = 12 << 10;
 
     /** The connections to Consul's and Eureka's API with their requests and unread answers. */
-    public static final long HTTP_BYTES = HEAP / 2;
+    static final long HTTP_BYTES = HEAP / 2;
 
     /** One connection to the etcd endpoint gets less of this than a member gives the agent, so it can't use that up. */
     private static final long CALL_BYTES = 96 * MIB;

@@ -230,9 +230,9 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
     /**
      * The registration of one instance, whose status follows its checks. Thread-safe.
      *
-     * <p>It takes over the key of an earlier run of the agent. New checks don't know yet that the program was healthy, so
-     * their first bad result only counts if it lasts. Therefore neither a restart of the agent nor a changed definition
-     * takes a healthy program out of service.
+     * <p>It takes over the key of an earlier run of the agent. New checks don't know yet that the program was healthy,
+     * so their first bad result only counts if it lasts. Therefore neither a restart of the agent nor a changed
+     * definition takes a healthy program out of service.
      */
     private static final class RegisteredProgram {
         private static final System.Logger LOG = System.getLogger(RegisteredProgram.class.getName());
@@ -337,7 +337,9 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
             monitor.ifPresent(HealthMonitor::close);
         }
 
-        /** Takes the instance out of service at once, and deregisters it in the background, which takes some seconds. */
+        /**
+         * Takes the instance out of service at once, and deregisters it in the background, which takes some seconds.
+         */
         synchronized void deregister(Executor background) {
             stop();
             Registration current = registration;

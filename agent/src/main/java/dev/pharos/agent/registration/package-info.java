@@ -1,6 +1,6 @@
 /**
- * Registration for programs that can't register themselves: {@link
- * dev.pharos.agent.registration.ServiceDefinitionFolder} keeps the services of a folder's files checked and registered.
+ * Registration for programs that can't register themselves: {@link ServiceDefinitionFolder} keeps the services of a
+ * folder's files checked and registered.
  *
  * <p>Threads: any; each class is guarded by its monitor. Checks run on the client's callback threads.
  */

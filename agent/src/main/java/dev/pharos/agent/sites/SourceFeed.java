@@ -23,8 +23,6 @@ import java.util.concurrent.TimeoutException;
  * The changes of the source from a revision on, mixed with its confirmations that nothing else has changed. It buffers
  * a bounded amount while the link writes. One thread takes from it.
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class SourceFeed implements WatchListener, AutoCloseable {
     private static final int MAX_BYTES = AgentMemoryPlan.LINK_FEED_BYTES;
     private static final int MAX_READS_BEFORE_OPEN = 15;

@@ -96,8 +96,8 @@ public final class ArgumentParser {
     }
 
     /**
-     * The arguments of a command in a uniform notation: every flag as {@code --name=value}, all flags first. So combined
-     * shorthands are separated, and no positional argument can be mistaken for a flag.
+     * The arguments of a command in a uniform notation: every flag as {@code --name=value}, all flags first. So
+     * combined shorthands are separated, and no positional argument can be mistaken for a flag.
      *
      * @param countAfterDashes how many arguments stood after {@code --}; -1 without it
      */
@@ -145,14 +145,16 @@ public final class ArgumentParser {
         }
 
         /** Adds one or more shorthands and returns how many of the following arguments belong to them. */
-        private static int addShorthands(List<Flag> flags, String argument, List<String> next, List<String> normalized) {
+        private static int addShorthands(
+                List<Flag> flags, String argument, List<String> next, List<String> normalized) {
             for (int i = 1; i < argument.length(); i++) {
                 char letter = argument.charAt(i);
                 String rest = argument.substring(i + 1);
                 Flag flag = flags.stream()
                         .filter(each -> each.shorthand() == letter && letter != Flag.NO_SHORTHAND)
                         .findFirst()
-                        .orElseThrow(() -> new UsageException("unknown shorthand flag: '" + letter + "' in " + argument));
+                        .orElseThrow(
+                                () -> new UsageException("unknown shorthand flag: '" + letter + "' in " + argument));
                 if (rest.startsWith("=")) {
                     normalized.add(name(flag) + rest);
                     return 0;
@@ -181,7 +183,9 @@ public final class ArgumentParser {
         /** Handles the flags in one notation. */
         @FunctionalInterface
         public interface FlagReader {
-            /** Reads an argument that begins with a dash, and returns how many of the following arguments belong to it. */
+            /**
+             * Reads an argument that begins with a dash, and returns how many of the following arguments belong to it.
+             */
             int read(String argument, List<String> following);
         }
 

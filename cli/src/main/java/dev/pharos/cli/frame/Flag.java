@@ -29,7 +29,7 @@ public record Flag(String name, char shorthand, ValueType type, String defaultVa
         }
 
         /** The name of the type on help pages; empty for a switch. */
-        public String label() {
+        String label() {
             return label;
         }
     }

@@ -40,7 +40,7 @@ public final class GoNumberParser {
     /**
      * Parses a signed number with an optional base prefix, as flags accept it: {@code 0x1f}, {@code 0b1}, {@code 07}.
      */
-    public static long parseIntOfAnyBase(String text) {
+    static long parseIntOfAnyBase(String text) {
         String digits = text.startsWith("-") || text.startsWith("+") ? text.substring(1) : text;
         String sign = text.startsWith("-") ? "-" : "";
         String lower = digits.toLowerCase(Locale.ROOT);
@@ -69,7 +69,7 @@ public final class GoNumberParser {
      *
      * @throws IllegalArgumentException with Go's error message
      */
-    public static boolean parseBool(String text) {
+    static boolean parseBool(String text) {
         return switch (text) {
             case "1", "t", "T", "true", "TRUE", "True" -> true;
             case "0", "f", "F", "false", "FALSE", "False" -> false;

@@ -98,7 +98,7 @@ public record ParsedArguments(
     }
 
     /** Adds values for flags that aren't set. */
-    public ParsedArguments withFallbacks(Map<String, String> others) {
+    ParsedArguments withFallbacks(Map<String, String> others) {
         Map<String, String> all = new HashMap<>(others);
         all.putAll(values);
         return new ParsedArguments(all, defaults, positional, countAfterDashes);

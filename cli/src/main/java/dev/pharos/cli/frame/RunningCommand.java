@@ -293,7 +293,7 @@ public final class RunningCommand implements AutoCloseable {
     }
 
     /** Flushes the output. If a signal asked the program to end, ends it with this exit code. */
-    public void finish(int status) {
+    void finish(int status) {
         out.flush();
         err.flush();
         if (signals != null) {
@@ -325,8 +325,6 @@ public final class RunningCommand implements AutoCloseable {
         private static final String CALLER = "flags/flag.go";
         private static final String CONFLICT = "conflicting environment variable is shadowed by corresponding"
                 + " command-line flag (either unset environment variable or disable flag))";
-
-        private EnvironmentFlags() {}
 
         /**
          * Adds the values of environment variables to the arguments, and prints warnings about unknown variables.

@@ -20,11 +20,11 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Runs a program against a gRPC server with stub services, and discards the output. */
-public final class TrainingServer {
+final class TrainingServer {
     private TrainingServer() {}
 
     /** Runs the program with one command line. */
-    public interface ProgramRun {
+    interface ProgramRun {
         void run(ProcessContext processContext, List<String> words) throws InterruptedException;
     }
 
@@ -34,7 +34,7 @@ public final class TrainingServer {
      * @param arguments those of the main method
      * @param lines creates the command lines from the flag {@code --endpoints} for this server
      */
-    public static void run(
+    static void run(
             String[] arguments, BindableService service, Function<String, List<List<String>>> lines, ProgramRun run)
             throws IOException, InterruptedException {
         MultiThreadIoEventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());

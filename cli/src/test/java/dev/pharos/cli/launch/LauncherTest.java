@@ -201,7 +201,9 @@ class LauncherTest {
         Path script = Launcher.install(folder.resolve("tree"), "pharos");
         Path half = folder.resolve("tree/common/wire/target/quick/classes/Half.class");
         Map<String, String> interrupted = maven(
-                BUILDING + "mkdir -p common/wire/target/quick/classes; : >common/wire/target/quick/classes/Half.class\nkill $$\n");
+                BUILDING
+                        + "mkdir -p common/wire/target/quick/classes\n"
+                        + ": >common/wire/target/quick/classes/Half.class\nkill $$\n");
         assertThat(Launcher.run(script, folder, interrupted).exitCode()).isEqualTo(1);
         assertThat(half).exists();
 

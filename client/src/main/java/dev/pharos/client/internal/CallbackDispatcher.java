@@ -1,5 +1,7 @@
 package dev.pharos.client.internal;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -20,11 +22,9 @@ public final class CallbackDispatcher {
      * Returns a future that completes like the given one, but on the callback executor. Cancelling it cancels the given
      * one.
      */
-    // The ignored future is the last stage of its chain.
-    @SuppressWarnings("FutureReturnValueIgnored")
     public <A> CompletableFuture<A> dispatch(CompletableFuture<A> source) {
         CompletableFuture<A> dispatched = new CompletableFuture<>();
-        source.whenCompleteAsync(
+        detach(source.whenCompleteAsync(
                 (value, failure) -> {
                     if (failure == null) {
                         dispatched.complete(value);
@@ -32,7 +32,7 @@ public final class CallbackDispatcher {
                         dispatched.completeExceptionally(failure);
                     }
                 },
-                executor);
+                executor));
         return Futures.propagateCancellation(source, dispatched);
     }
 
@@ -73,7 +73,10 @@ public final class CallbackDispatcher {
                 try {
                     task.run();
                 } catch (RuntimeException | Error failure) {
-                    LOG.log(System.Logger.Level.ERROR, "a callback threw an exception; later callbacks still run", failure);
+                    LOG.log(
+                            System.Logger.Level.ERROR,
+                            "a callback threw an exception; later callbacks still run",
+                            failure);
                 }
             }
         }

@@ -1,5 +1,7 @@
 package dev.pharos.client.internal;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
@@ -107,15 +109,13 @@ public final class Futures {
     }
 
     /** Cancels the source when the derived future is cancelled, and returns the derived one. */
-    // The ignored future is the last stage of its chain.
-    @SuppressWarnings("FutureReturnValueIgnored")
     public static <A> CompletableFuture<A> propagateCancellation(
             CompletableFuture<?> source, CompletableFuture<A> derived) {
-        derived.whenComplete((value, failure) -> {
+        detach(derived.whenComplete((value, failure) -> {
             if (derived.isCancelled()) {
                 source.cancel(false);
             }
-        });
+        }));
         return derived;
     }
 

@@ -96,8 +96,8 @@ public final class IncompatibleLibraryError extends LinkageError {
     }
 
     /**
-     * A library that the client depends on, and the jars on the class path that contain it. Found without loading any class
-     * of it, since that may be what fails.
+     * A library that the client depends on, and the jars on the class path that contain it. Found without loading any
+     * class of it, since that may be what fails.
      *
      * @param group the Maven group
      * @param version the version that the client was built with
@@ -116,7 +116,8 @@ public final class IncompatibleLibraryError extends LinkageError {
                 List<ClasspathLibrary> found = new ArrayList<>();
                 for (String group : new TreeSet<>(versions.stringPropertyNames())) {
                     List<String> values = List.of(versions.getProperty(group).split(" +"));
-                    found.add(new ClasspathLibrary(group, values.get(0), jars(values.subList(1, values.size()), loader)));
+                    found.add(
+                            new ClasspathLibrary(group, values.get(0), jars(values.subList(1, values.size()), loader)));
                 }
                 return found;
             } catch (IOException failure) {

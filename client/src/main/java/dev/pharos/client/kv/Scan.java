@@ -1,5 +1,7 @@
 package dev.pharos.client.kv;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.protobuf.ByteString;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.channel.RequestStream;
@@ -83,8 +85,6 @@ public final class Scan implements AutoCloseable {
         return remaining.getRevision();
     }
 
-    // The ignored future is the last stage of its chain.
-    @SuppressWarnings("FutureReturnValueIgnored")
     CompletableFuture<List<KeyValue>> fetch() {
         if (isClosed || !pendingPage.isDone()) {
             throw new IllegalStateException(isClosed ? "the scan is closed" : "the previous page is still being read");
@@ -96,11 +96,11 @@ public final class Scan implements AutoCloseable {
         CompletableFuture<List<KeyValue>> page =
                 (isStarted && usesStream ? fetchFromStream() : pageReader.next(remaining)).thenApply(this::toKeyValues);
         pendingPage = page;
-        page.whenComplete((pairs, failure) -> {
+        detach(page.whenComplete((pairs, failure) -> {
             if (isClosed || page.isCancelled()) {
                 close();
             }
-        });
+        }));
         return page;
     }
 
@@ -154,8 +154,8 @@ public final class Scan implements AutoCloseable {
     }
 
     /**
-     * Reads a range with unary calls. The size of the last page determines how many keys the next one requests. Owner: that
-     * of its {@link Scan}.
+     * Reads a range with unary calls. The size of the last page determines how many keys the next one requests. Owner:
+     * that of its {@link Scan}.
      */
     private static final class PagedRangeReader implements AutoCloseable {
         /** Most ranges are smaller and need only one call. */
@@ -164,7 +164,9 @@ public final class Scan implements AutoCloseable {
         private static final int MAX_KEYS = 1000;
         private static final int PAGE_BYTES = 1 << 20;
 
-        /** Whoever writes the keys chooses their size, so a larger page is dropped and requested again with fewer keys. */
+        /**
+         * Whoever writes the keys chooses their size, so a larger page is dropped and requested again with fewer keys.
+         */
         private static final int MAX_PAGE_BYTES = 4 << 20;
 
         private final KvRpc rpc;
@@ -220,8 +222,8 @@ public final class Scan implements AutoCloseable {
     }
 
     /**
-     * Reads a range from the server's RangeStream. A message is requested only when the reader wants the next page, so a
-     * slow reader slows down the server (backpressure). Owner: that of its {@link Scan}.
+     * Reads a range from the server's RangeStream. A message is requested only when the reader wants the next page, so
+     * a slow reader slows down the server (backpressure). Owner: that of its {@link Scan}.
      */
     private static final class StreamedRangeReader implements AutoCloseable {
         private final RequestStream<RangeRequest> stream;

@@ -1,5 +1,7 @@
 package dev.pharos.client.lease;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.Namespace;
@@ -26,8 +28,6 @@ import java.util.function.Function;
  * {@link CallFailedException}. If a grant is cancelled, the lease is revoked should it be granted nevertheless.
  * Thread-safe.
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class AsyncLeases {
     private final LeaseRpc rpc;
     private final LeaseRenewalService renewalService;
@@ -156,11 +156,11 @@ public final class AsyncLeases {
     /** Undoes a result that arrives after the future was cancelled. */
     private <A> CompletableFuture<A> handOver(CompletableFuture<A> response, Consumer<A> undo) {
         CompletableFuture<A> result = dispatcher.dispatch(response.copy());
-        result.whenComplete((value, failure) -> {
+        detach(result.whenComplete((value, failure) -> {
             if (result.isCancelled()) {
-                response.thenAccept(undo);
+                detach(response.thenAccept(undo));
             }
-        });
+        }));
         return result;
     }
 

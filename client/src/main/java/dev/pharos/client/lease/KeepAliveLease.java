@@ -1,5 +1,7 @@
 package dev.pharos.client.lease;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.model.Subscription;
@@ -26,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class KeepAliveLease implements AutoCloseable {
     private final long id;
     private final Duration ttl;
@@ -138,7 +138,7 @@ public final class KeepAliveLease implements AutoCloseable {
      */
     public CompletableFuture<LeaseLossReason> lost() {
         CompletableFuture<LeaseLossReason> result = new CompletableFuture<>();
-        lost.whenCompleteAsync(
+        detach(lost.whenCompleteAsync(
                 (reason, cancellation) -> {
                     if (cancellation == null) {
                         result.complete(reason);
@@ -146,7 +146,7 @@ public final class KeepAliveLease implements AutoCloseable {
                         result.cancel(false);
                     }
                 },
-                dispatcher.serialExecutor());
+                dispatcher.serialExecutor()));
         return result;
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.client.lease;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.LeaderRequirement;
@@ -28,8 +30,6 @@ import java.util.function.LongFunction;
  *
  * @hidden
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 @Internal
 public final class LeaseRenewalService implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
@@ -118,10 +118,10 @@ public final class LeaseRenewalService implements AutoCloseable {
                 renewalQueue.checkOverdue(renewal, timeout.toNanos() / 2);
                 answer.completeExceptionally(CallFailedException.timeout(Outcome.UNKNOWN, timeout, ""));
             });
-            answer.whenComplete((renewalResult, failure) -> {
+            detach(answer.whenComplete((renewalResult, failure) -> {
                 timeoutTask.cancel(false);
                 scheduler.execute(() -> renewalQueue.cancel(renewal));
-            });
+            }));
         });
         if (!isAccepted) {
             answer.completeExceptionally(CallFailedException.clientClosed(Outcome.UNKNOWN));
@@ -132,8 +132,8 @@ public final class LeaseRenewalService implements AutoCloseable {
     /** Revokes a lease in the background. Does nothing else if that fails, since the lease then expires. */
     void revoke(long lease) {
         CompletableFuture<?> revoked = revocation.apply(lease);
-        revocations.put(lease, revoked);
-        revoked.whenComplete((done, failure) -> revocations.remove(lease));
+        detach(revocations.put(lease, revoked));
+        detach(revoked.whenComplete((done, failure) -> revocations.remove(lease)));
     }
 
     /** Stops all renewals. Waits a moment for pending revocations. */

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * A server handles renewals one after the other. So only a few are sent at a time; the others wait here, where the most
  * urgent ones come first. Owner: the event loop.
  */
-// The ignored futures belong to scheduled tasks.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class RenewalQueue implements RenewalStream.RenewalListener {
     private static final int MAX_IN_FLIGHT = 128;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
@@ -139,10 +138,11 @@ final class RenewalQueue implements RenewalStream.RenewalListener {
         unanswered.stream().filter(renewal -> !renewal.isDone()).forEach(waiting::add);
         failure.filter(this::isPermanent).ifPresent(rejection -> onRejected(rejection, unanswered));
         isBackingOff = true;
-        scheduler.schedule(scheduler.now() + (RETRY_NANOS << Math.min(failures, MAX_DOUBLINGS)), () -> {
-            isBackingOff = false;
-            sendNext();
-        });
+        Future<?> unused =
+                scheduler.schedule(scheduler.now() + (RETRY_NANOS << Math.min(failures, MAX_DOUBLINGS)), () -> {
+                    isBackingOff = false;
+                    sendNext();
+                });
         failures++;
     }
 

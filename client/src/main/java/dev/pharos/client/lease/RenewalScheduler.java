@@ -1,5 +1,7 @@
 package dev.pharos.client.lease;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.lease.RenewalRequest.RenewalResult;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
@@ -25,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  *
  * Owner: the event loop.
  */
-// The ignored futures belong to scheduled tasks and to the last stages of chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class RenewalScheduler {
     /**
      * The shortest time between two checks, so that thousands of leases share them. It equals the margin of the
@@ -117,7 +117,7 @@ final class RenewalScheduler {
         long at = Math.max(byTime.first().when, scheduler.now() + MIN_INTERVAL_NANOS);
         if (at < wakeAt) {
             wakeAt = at;
-            scheduler.schedule(at, () -> {
+            Future<?> unused = scheduler.schedule(at, () -> {
                 if (wakeAt == at) {
                     wakeAt = Long.MAX_VALUE;
                     runDue();
@@ -153,13 +153,13 @@ final class RenewalScheduler {
         CompletableFuture<RenewalResult> answer = new CompletableFuture<>();
         RenewalRequest pending = renewalQueue.enqueue(scheduledLease.lease.id(), validity.expiresAt(), answer);
         scheduledLease.pendingRenewal = pending;
-        answer.whenComplete((renewalResult, failure) -> {
+        detach(answer.whenComplete((renewalResult, failure) -> {
             if (scheduledLease.pendingRenewal == pending) {
                 scheduledLease.pendingRenewal = null;
                 applyResult(scheduledLease.lease, renewalResult);
                 scheduleRenewal(scheduledLease);
             }
-        });
+        }));
     }
 
     /** @param renewalResult null if the renewal was rejected */
@@ -179,7 +179,9 @@ final class RenewalScheduler {
         /** Returns monotonic time in nanoseconds, which adjustments of the system clock don't change. */
         long now();
 
-        /** Runs a task after those submitted before. Returns false if the client is closed and the task will not run. */
+        /**
+         * Runs a task after those submitted before. Returns false if the client is closed and the task will not run.
+         */
         boolean execute(Runnable task);
 
         /** Runs a task at this time of {@link #now}. Cancel the future if it is no longer needed. */

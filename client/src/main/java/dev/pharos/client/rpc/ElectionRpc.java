@@ -42,11 +42,11 @@ public final class ElectionRpc {
                         : RpcRequest.idempotent(ElectionGrpc.getCampaignMethod(), request, timeout));
     }
 
-    public CompletableFuture<ProclaimResponse> proclaim(ProclaimRequest request, Duration timeout) {
+    CompletableFuture<ProclaimResponse> proclaim(ProclaimRequest request, Duration timeout) {
         return channel.call(RpcRequest.nonIdempotent(ElectionGrpc.getProclaimMethod(), request, timeout));
     }
 
-    public CompletableFuture<LeaderResponse> leader(LeaderRequest request, Duration timeout) {
+    CompletableFuture<LeaderResponse> leader(LeaderRequest request, Duration timeout) {
         return channel.call(RpcRequest.idempotent(ElectionGrpc.getLeaderMethod(), request, timeout));
     }
 

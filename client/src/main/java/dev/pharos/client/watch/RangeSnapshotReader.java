@@ -1,5 +1,7 @@
 package dev.pharos.client.watch;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Get;
@@ -24,8 +26,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the keys of a watch at a single revision, which the results contain. Thread-safe. */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class RangeSnapshotReader {
     private static final int MAX_READS = 32;
 
@@ -108,7 +108,7 @@ final class RangeSnapshotReader {
         }
 
         void readNext() {
-            limiter.submit(scan::next)
+            detach(limiter.submit(scan::next)
                     .thenAccept(page -> {
                         if (page.isEmpty()) {
                             result.complete(new GetResult(scan.revision(), pairs, count, false));
@@ -124,7 +124,7 @@ final class RangeSnapshotReader {
                         if (failure != null) {
                             result.completeExceptionally(failure);
                         }
-                    });
+                    }));
         }
     }
 
@@ -132,8 +132,6 @@ final class RangeSnapshotReader {
      * Limits the number of concurrent calls; the others wait in order of submission. This protects the servers when
      * thousands of watches start or resynchronise at the same time. Thread-safe.
      */
-    // The ignored futures are the last stages of their chains.
-    @SuppressWarnings("FutureReturnValueIgnored")
     static final class ConcurrencyLimiter {
         private final int max;
         private final Queue<Runnable> waiting = new ArrayDeque<>();

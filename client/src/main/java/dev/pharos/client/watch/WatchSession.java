@@ -1,5 +1,7 @@
 package dev.pharos.client.watch;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.watch.ResumingWatchStream;
 import dev.pharos.client.internal.watch.SelectiveListener;
 import dev.pharos.client.internal.watch.StreamWatch;
@@ -45,8 +47,6 @@ import org.jspecify.annotations.Nullable;
  * <p>All steps run one after the other on callback threads and own the fields. Each step calls the listener last, since
  * it may block or throw.
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class WatchSession {
     private static final long RETRY_MILLIS = 100;
     private static final int JITTER_MILLIS = 100;
@@ -236,7 +236,7 @@ final class WatchSession {
     }
 
     void whenCreated(Runnable action) {
-        created.thenRun(action);
+        detach(created.thenRun(action));
     }
 
     OptionalLong confirmedAt() {
@@ -349,8 +349,8 @@ final class WatchSession {
     CompletableFuture<Long> awaitCaughtUp() {
         long requestedAt = System.nanoTime();
         CompletableFuture<Long> answer = new CompletableFuture<>();
-        answer.thenRun(() -> currentAt.accumulateAndGet(requestedAt, Math::max));
-        client.reader().newest(options.keys()).whenComplete((newest, failure) -> {
+        detach(answer.thenRun(() -> currentAt.accumulateAndGet(requestedAt, Math::max)));
+        detach(client.reader().newest(options.keys()).whenComplete((newest, failure) -> {
             if (failure != null) {
                 answer.completeExceptionally(failure);
                 return;
@@ -360,7 +360,7 @@ final class WatchSession {
             if (isEnded) {
                 catchUpRequests.failAll(new CancellationException());
             }
-        });
+        }));
         return answer;
     }
 
@@ -370,13 +370,13 @@ final class WatchSession {
 
     private <T> void read(CompletableFuture<T> answer, Consumer<T> onSuccess, Consumer<CallFailedException> onFailure) {
         pendingRead = answer;
-        answer.whenComplete((result, cause) -> execute(() -> {
+        detach(answer.whenComplete((result, cause) -> execute(() -> {
             if (cause == null) {
                 onSuccess.accept(result);
             } else {
                 onFailure.accept(RangeSnapshotReader.failure(cause));
             }
-        }));
+        })));
     }
 
     /** A watch that a program relies on waits for room: after a reconnect, its own former self may have taken that. */
@@ -438,8 +438,8 @@ final class WatchSession {
 
     /**
      * The keys that exist according to the events delivered to a listener, each with the revision of its last write. A
-     * difference in either direction counts as a change, because a restored backup brings back old revisions. If the watch
-     * never resynchronises, only the number of keys is stored.
+     * difference in either direction counts as a change, because a restored backup brings back old revisions. If the
+     * watch never resynchronises, only the number of keys is stored.
      */
     private static final class KnownKeys {
         private final Map<Bytes, Long> revisions = new HashMap<>();
@@ -545,9 +545,9 @@ final class WatchSession {
         }
 
         /**
-         * At {@code revision} there were {@code count} keys, and the last write to them was at {@code written}. A listener
-         * that got this write knows the current value of each of those keys. If it also knows no more keys than that, it
-         * has got all deletions, too.
+         * At {@code revision} there were {@code count} keys, and the last write to them was at {@code written}. A
+         * listener that got this write knows the current value of each of those keys. If it also knows no more keys
+         * than that, it has got all deletions, too.
          */
         private record PendingCatchUp(long revision, long count, long written, CompletableFuture<Long> answer) {
             boolean isReached(long delivered, long knownKeys) {
@@ -557,10 +557,10 @@ final class WatchSession {
     }
 
     /**
-     * Holds back events after {@link Watcher#syncAsync} has reported a state that the listener knows only in effect: keys
-     * may have been created and deleted before it that the listener has not heard of yet. Those events are delivered in one
-     * batch once the keys are deleted again. Otherwise the listener's copy would go back to an earlier state. Owner: the
-     * {@link WatchSession}.
+     * Holds back events after {@link Watcher#syncAsync} has reported a state that the listener knows only in effect:
+     * keys may have been created and deleted before it that the listener has not heard of yet. Those events are
+     * delivered in one batch once the keys are deleted again. Otherwise the listener's copy would go back to an earlier
+     * state. Owner: the {@link WatchSession}.
      */
     static final class CatchUpBuffer {
         /** Events are delivered when there are this many, even if that shows an earlier state. */
@@ -610,8 +610,8 @@ final class WatchSession {
     }
 
     /**
-     * A watch on the servers that buffers notifications until its {@link WatchSession} has delivered them. If the buffer is
-     * full, it cancels the watch; the session opens a new one after it has delivered the buffer.
+     * A watch on the servers that buffers notifications until its {@link WatchSession} has delivered them. If the
+     * buffer is full, it cancels the watch; the session opens a new one after it has delivered the buffer.
      */
     private static final class BufferedWatch implements Consumer<WatchNotification> {
         private static final long MAX_BYTES = 1L << 20;
@@ -690,7 +690,9 @@ final class WatchSession {
             }
         }
 
-        /** After a reconnect, checks that the server has the same history and is at least as far as the previous one. */
+        /**
+         * After a reconnect, checks that the server has the same history and is at least as far as the previous one.
+         */
         private void onCreated(WatchNotification notification) {
             ResponseHeader header = notification.response().orElseThrow().getHeader();
             ClusterEpoch current = ClusterEpoch.of(header);

@@ -1,6 +1,6 @@
 /**
  * Watches that deliver every change of their keys, in order and without gaps. {@code Client.watch} starts one, from
- * {@link dev.pharos.client.watch.WatchOptions}. It goes through these states:
+ * {@link WatchOptions}. It goes through these states:
  *
  * <pre>
  *   read snapshot --&gt; watch --next events compacted--&gt; read current keys, deliver difference --&gt; watch

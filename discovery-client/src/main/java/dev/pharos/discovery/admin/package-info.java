@@ -1,5 +1,5 @@
 /**
- * {@link dev.pharos.discovery.admin.DiscoveryAdmin}: overrides of instances and settings of services, for operators.
+ * {@link DiscoveryAdmin}: overrides of instances and settings of services, for operators.
  *
  * <p>Threads: any; each call blocks until the registry answers.
  */

@@ -93,7 +93,7 @@ public final class CatalogBudget {
     }
 
     /** Opens an account for the instances of a service that are kept although the registry has lost them. */
-    public Account openForLost(String service) {
+    Account openForLost(String service) {
         return lostInstances.open(new Tenant(Tenant.Kind.USER, service));
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.discovery.catalog;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.common.collect.Sets;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.CallbackThreadPool;
@@ -462,11 +464,11 @@ public final class ServiceCatalog implements AutoCloseable {
     private void requestLeaseTtl(String service, SelfPreservation preservation) {
         Optional<KeyValue> remaining = keySpace.findLeasedInstance(service, cache.snapshot());
         if (remaining.isPresent()) {
-            var unused = client.leases().async().find(remaining.get().lease()).thenAccept(found -> {
+            detach(client.leases().async().find(remaining.get().lease()).thenAccept(found -> {
                 synchronized (this) {
                     found.ifPresent(lease -> preservation.setLeaseTtl(lease.ttl()));
                 }
-            });
+            }));
         }
     }
 
@@ -562,9 +564,9 @@ public final class ServiceCatalog implements AutoCloseable {
     }
 
     /**
-     * Connects to the instances that self-preservation keeps, to find dead ones. If the connection is refused, the instance
-     * is dead: its machine answers, but no program listens at the port any more. A timeout proves nothing, and neither does
-     * a connection: a proxy in between may accept it for a dead instance.
+     * Connects to the instances that self-preservation keeps, to find dead ones. If the connection is refused, the
+     * instance is dead: its machine answers, but no program listens at the port any more. A timeout proves nothing, and
+     * neither does a connection: a proxy in between may accept it for a dead instance.
      *
      * <p>Thread-safe: guarded by this object's monitor. Up to 16 threads connect while there are instances to probe.
      */

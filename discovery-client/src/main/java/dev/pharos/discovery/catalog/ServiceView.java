@@ -1,5 +1,7 @@
 package dev.pharos.discovery.catalog;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
@@ -32,8 +34,6 @@ import java.util.stream.Collectors;
  *
  * <p>Thread-safe.
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class ServiceView implements AutoCloseable {
     /** How long {@link #awaitPick} looks for the cause after its timeout. */
     private static final long DIAGNOSIS_TIMEOUT_MILLIS = 1000;
@@ -112,21 +112,21 @@ public final class ServiceView implements AutoCloseable {
         CompletableFuture<ServiceSnapshot> result = new CompletableFuture<>();
         if (!isReady()) {
             // If the registry denies access, the catalog never becomes ready. Cached instances say nothing about that.
-            diagnosis.checkRegistry().thenAccept(cause -> {
+            detach(diagnosis.checkRegistry().thenAccept(cause -> {
                 if (cause.reason() != Reason.UNKNOWN_SERVICE) {
                     result.completeExceptionally(cause);
                 }
-            });
+            }));
         }
         CompletableFuture<?> ready = catalog.ready();
-        result.whenComplete((snapshot, failure) -> ready.cancel(false));
-        ready.thenCompose(services -> explain()).thenAccept(cause -> {
+        detach(result.whenComplete((snapshot, failure) -> ready.cancel(false)));
+        detach(ready.thenCompose(services -> explain()).thenAccept(cause -> {
             if (snapshot().available().isEmpty()) {
                 result.completeExceptionally(cause);
             } else {
                 result.complete(snapshot());
             }
-        });
+        }));
         return result.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         CompletionCause.of(failure) instanceof TimeoutException

@@ -1,6 +1,6 @@
 /**
- * The services and their instances as consumers see them: {@link dev.pharos.discovery.catalog.ServiceCatalog} of all
- * services or one, and {@link dev.pharos.discovery.catalog.ServiceView}, which also balances calls.
+ * The services and their instances as consumers see them: {@link ServiceCatalog} of all services or one, and
+ * {@link ServiceView}, which also balances calls.
  *
  * <pre>
  *   registrations --+

@@ -129,7 +129,8 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
 
         EtcdNamingCodec {
             if (target.isEmpty() || target.endsWith("/")) {
-                throw new IllegalArgumentException("the target must not be empty or end with a slash: \"" + target + "\"");
+                throw new IllegalArgumentException(
+                        "the target must not be empty or end with a slash: \"" + target + "\"");
             }
         }
 
@@ -170,7 +171,8 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
                         InstanceStatus.UP,
                         Instant.EPOCH);
             } catch (RuntimeException malformed) {
-                throw new IllegalArgumentException("not an endpoint in etcd's naming format: " + value.toUtf8(), malformed);
+                throw new IllegalArgumentException(
+                        "not an endpoint in etcd's naming format: " + value.toUtf8(), malformed);
             }
         }
 

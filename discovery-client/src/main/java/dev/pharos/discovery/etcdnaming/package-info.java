@@ -1,7 +1,4 @@
-/**
- * {@link dev.pharos.discovery.etcdnaming.EtcdNamingClient}, which registers and finds services in the format of etcd's
- * Go package {@code naming}.
- */
+/** {@link EtcdNamingClient}, which registers and finds services in the format of etcd's Go package {@code naming}. */
 @NullMarked
 package dev.pharos.discovery.etcdnaming;
 

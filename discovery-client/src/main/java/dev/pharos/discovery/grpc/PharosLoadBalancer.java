@@ -138,8 +138,8 @@ final class PharosLoadBalancer extends LoadBalancer {
     }
 
     /**
-     * Deterministic subsetting: limits a channel to 100 instances if a service has more. Each channel gets another subset,
-     * so that all instances get their share of calls. When instances come or go, a subset hardly changes.
+     * Deterministic subsetting: limits a channel to 100 instances if a service has more. Each channel gets another
+     * subset, so that all instances get their share of calls. When instances come or go, a subset hardly changes.
      *
      * @param seed random, one per channel
      */
@@ -147,8 +147,8 @@ final class PharosLoadBalancer extends LoadBalancer {
         static final int MAX_INSTANCES = 100;
 
         /**
-         * Selects up to 100 callable instances, and the same proportion of the others, so that the proportions of the zones
-         * stay the same.
+         * Selects up to 100 callable instances, and the same proportion of the others, so that the proportions of the
+         * zones stay the same.
          */
         ServiceSnapshot select(ServiceSnapshot all, Set<String> callable) {
             if (callable.size() <= MAX_INSTANCES) {
@@ -177,8 +177,8 @@ final class PharosLoadBalancer extends LoadBalancer {
     /**
      * The instances to which a channel has a ready connection, at one moment. Immutable.
      *
-     * @param snapshot all instances. Those without a connection have the status {@code FAILING}, but still count as part of
-     *     their zone
+     * @param snapshot all instances. Those without a connection have the status {@code FAILING}, but still count as
+     *     part of their zone
      * @param connected the ready subchannels by instance id
      */
     record ConnectedInstances(ServiceSnapshot snapshot, Map<String, Subchannel> connected) {

@@ -1,5 +1,7 @@
 package dev.pharos.discovery.grpc;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
@@ -32,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The channel calls it one call at a time; lookups run on the channel's offload executor.
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class ServiceNameResolver extends NameResolver {
     /** What {@link PharosLoadBalancer} needs besides the addresses. */
     static final Attributes.Key<ResolvedService> RESOLVED_SERVICE = Attributes.Key.create("pharos-found");
@@ -81,10 +81,10 @@ final class ServiceNameResolver extends NameResolver {
     public void start(Listener channelListener) {
         listener = channelListener;
         subscription = view.addListener((before, after) -> scheduleUpdate());
-        view.whenAvailable(INITIAL_TIMEOUT).whenComplete((snapshot, failure) -> {
+        detach(view.whenAvailable(INITIAL_TIMEOUT).whenComplete((snapshot, failure) -> {
             isInitialWaitOver = true;
             scheduleUpdate();
-        });
+        }));
     }
 
     /**
@@ -130,13 +130,13 @@ final class ServiceNameResolver extends NameResolver {
                     .build();
             current.onAddresses(groups, attributes);
         } else if (isInitialWaitOver) {
-            view.explain().thenAccept(cause -> {
+            detach(view.explain().thenAccept(cause -> {
                 if (view.snapshot() == known) {
                     current.onError(Status.UNAVAILABLE
                             .withDescription(cause.getMessage())
                             .withCause(cause));
                 }
-            });
+            }));
         }
     }
 
@@ -178,7 +178,11 @@ final class ServiceNameResolver extends NameResolver {
                 return List.of(InetAddress.getAllByName(host));
             } catch (UnknownHostException unknown) {
                 Optional<List<InetAddress>> previous = Optional.ofNullable(lastResolved.get(host));
-                LOG.log(System.Logger.Level.WARNING, "cannot resolve host {0}; last known addresses: {1}", host, previous);
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "cannot resolve host {0}; last known addresses: {1}",
+                        host,
+                        previous);
                 return previous.orElse(List.of());
             }
         }

@@ -1,6 +1,6 @@
 /**
- * Service discovery for gRPC: {@link dev.pharos.discovery.grpc.GrpcDiscovery} creates channels that call a service by
- * its name. Instances are picked on the threads of the calls, without a lock.
+ * Service discovery for gRPC: {@link GrpcDiscovery} creates channels that call a service by its name. Instances are
+ * picked on the threads of the calls, without a lock.
  */
 @NullMarked
 package dev.pharos.discovery.grpc;

@@ -1,5 +1,7 @@
 package dev.pharos.discovery.health;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.client.model.Subscription;
@@ -197,8 +199,6 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /** Runs a health check periodically, one run at a time. Thread-safe: guarded by this object's monitor. */
-    // The ignored futures are the last stages of their chains.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class HealthCheckRunner {
         private static final double MIN_JITTER = 0.9;
         private static final double MAX_JITTER = 1.1;
@@ -258,7 +258,7 @@ public final class HealthMonitor implements AutoCloseable {
                 complete(ProbeResult.failing("the previous run has not ended yet"));
             } else {
                 run = ProbeRun.start(check.probe(), check.timeout(), executor);
-                run.result().thenAccept(this::complete);
+                detach(run.result().thenAccept(this::complete));
             }
         }
 
@@ -272,7 +272,7 @@ public final class HealthMonitor implements AutoCloseable {
                 hasResult = true;
                 isRunning = false;
                 timer = new CompletableFuture<Void>().completeOnTimeout(null, delayNanos(), TimeUnit.NANOSECONDS);
-                timer.thenRun(this::runProbe);
+                detach(timer.thenRun(this::runProbe));
             }
             onResult.run();
         }
@@ -331,7 +331,9 @@ public final class HealthMonitor implements AutoCloseable {
         }
     }
 
-    /** A listener that gets one state at a time. While it is busy, a newer state replaces the waiting one. Thread-safe. */
+    /**
+     * A listener that gets one state at a time. While it is busy, a newer state replaces the waiting one. Thread-safe.
+     */
     private static final class ConflatingListener implements Subscription {
         private final Consumer<HealthState> consumer;
         private final Executor executor;
@@ -369,12 +371,10 @@ public final class HealthMonitor implements AutoCloseable {
     /**
      * One run of a probe, with a timeout that holds whatever the probe does.
      *
-     * <p>The timeout starts when the probe starts, since a thread may start late if CPU time is short. If the timer itself
-     * fires late, this program was suspended and the probe couldn't answer either; the timeout then starts again.
-     * Thread-safe: guarded by this object's monitor.
+     * <p>The timeout starts when the probe starts, since a thread may start late if CPU time is short. If the timer
+     * itself fires late, this program was suspended and the probe couldn't answer either; the timeout then starts
+     * again. Thread-safe: guarded by this object's monitor.
      */
-    // The ignored futures are the last stages of their chains.
-    @SuppressWarnings("FutureReturnValueIgnored")
     static final class ProbeRun implements Runnable {
         /**
          * How often the timeout can start again: enough for a program that gets hardly any CPU time, and finite for all
@@ -401,7 +401,7 @@ public final class HealthMonitor implements AutoCloseable {
 
         static ProbeRun start(Probe probe, Duration timeout, Executor executor, LongSupplier clock) {
             ProbeRun run = new ProbeRun(probe, timeout, clock);
-            run.result.whenComplete((found, cancelled) -> run.interrupt());
+            detach(run.result.whenComplete((found, cancelled) -> run.interrupt()));
             try {
                 executor.execute(run);
             } catch (OutOfMemoryError exhausted) {
@@ -430,7 +430,7 @@ public final class HealthMonitor implements AutoCloseable {
             if (attach()) {
                 startTimeout(0);
                 ProbeResult found = runProbe();
-                detach();
+                abandon();
                 result.complete(found);
             }
         }
@@ -439,7 +439,7 @@ public final class HealthMonitor implements AutoCloseable {
             long dueNanos = clock.getAsLong() + timeoutNanos;
             CompletableFuture<Void> timer =
                     new CompletableFuture<Void>().completeOnTimeout(null, timeoutNanos, TimeUnit.NANOSECONDS);
-            timer.thenRun(() -> {
+            detach(timer.thenRun(() -> {
                 boolean wasSuspended = clock.getAsLong() - dueNanos > timeoutNanos / 2;
                 if (wasSuspended && extensions < MAX_EXTENSIONS) {
                     startTimeout(extensions + 1);
@@ -447,8 +447,8 @@ public final class HealthMonitor implements AutoCloseable {
                     long millis = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
                     result.complete(ProbeResult.failing("no answer within " + millis + " ms"));
                 }
-            });
-            result.whenComplete((found, cancelled) -> timer.cancel(false));
+            }));
+            detach(result.whenComplete((found, cancelled) -> timer.cancel(false)));
         }
 
         private synchronized boolean attach() {
@@ -468,7 +468,7 @@ public final class HealthMonitor implements AutoCloseable {
         }
 
         /** Ends the run on this thread, and clears an interruption that came late: the thread goes back to its pool. */
-        private synchronized void detach() {
+        private synchronized void abandon() {
             thread = null;
             Thread.interrupted();
         }
@@ -481,9 +481,9 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Applies the rise and fall thresholds to a check's results. The health declines to the best of the last {@code fall}
-     * results if all are worse than it, and improves to the worst of the last {@code rise} results if all are better. The
-     * first result counts at once. Not thread-safe.
+     * Applies the rise and fall thresholds to a check's results. The health declines to the best of the last
+     * {@code fall} results if all are worse than it, and improves to the worst of the last {@code rise} results if all
+     * are better. The first result counts at once. Not thread-safe.
      */
     static final class RiseFallFilter {
         private final int rise;
@@ -511,11 +511,13 @@ public final class HealthMonitor implements AutoCloseable {
 
         private Health next(Health latest, Health effective) {
             if (latest.isWorseThan(effective) && recent.size() >= fall) {
-                Health best = recent.stream().limit(fall).map(ProbeResult::health).reduce(latest, Health::orBetter);
+                Health best =
+                        recent.stream().limit(fall).map(ProbeResult::health).reduce(latest, Health::orBetter);
                 return effective.orWorse(best);
             }
             if (effective.isWorseThan(latest) && recent.size() >= rise) {
-                Health worst = recent.stream().limit(rise).map(ProbeResult::health).reduce(latest, Health::orWorse);
+                Health worst =
+                        recent.stream().limit(rise).map(ProbeResult::health).reduce(latest, Health::orWorse);
                 return effective.orBetter(worst);
             }
             return effective;

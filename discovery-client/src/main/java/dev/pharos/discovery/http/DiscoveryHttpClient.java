@@ -1,5 +1,7 @@
 package dev.pharos.discovery.http;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
@@ -13,6 +15,7 @@ import java.net.Authenticator;
 import java.net.ConnectException;
 import java.net.CookieHandler;
 import java.net.ProxySelector;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -34,6 +37,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link HttpClient} that resolves the host of a URL as the name of a service and balances the requests.
@@ -197,14 +201,13 @@ public final class DiscoveryHttpClient extends HttpClient {
      *
      * <p>Only one attempt runs at a time; the thread that completes it starts the next one.
      */
-    // The ignored futures are the last stages of their chains.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class FailoverExchange<T> {
         private static final int MAX_ATTEMPTS = 3;
 
         /**
-         * How long a request waits for the registry's first answer, unless its own timeout is shorter. It fails earlier if
-         * the registry turns out to be unreachable. The value is that high for programs that get hardly any CPU time.
+         * How long a request waits for the registry's first answer, unless its own timeout is shorter. It fails earlier
+         * if the registry turns out to be unreachable. The value is that high for programs that get hardly any CPU
+         * time.
          */
         private static final Duration INITIAL_TIMEOUT = Duration.ofSeconds(30);
 
@@ -233,13 +236,13 @@ public final class DiscoveryHttpClient extends HttpClient {
                     .timeLeft()
                     .filter(left -> left.compareTo(INITIAL_TIMEOUT) < 0)
                     .orElse(INITIAL_TIMEOUT);
-            view.whenAvailable(timeout).whenComplete((snapshot, failure) -> {
+            detach(view.whenAvailable(timeout).whenComplete((snapshot, failure) -> {
                 if (failure == null) {
                     sendToNext(() -> view.explain().thenAccept(this::failUnavailable));
                 } else {
                     failUnavailable(CompletionCause.of(failure));
                 }
-            });
+            }));
             return result;
         }
 
@@ -268,8 +271,8 @@ public final class DiscoveryHttpClient extends HttpClient {
                 result.completeExceptionally(invalid);
                 return;
             }
-            result.whenComplete((response, failure) -> sent.cancel(true));
-            sent.whenComplete((response, failure) -> {
+            detach(result.whenComplete((response, failure) -> sent.cancel(true)));
+            detach(sent.whenComplete((response, failure) -> {
                 if (result.isDone()) {
                     pick.cancelled();
                 } else if (failure == null) {
@@ -278,7 +281,7 @@ public final class DiscoveryHttpClient extends HttpClient {
                     pick.failed();
                     failOver(CompletionCause.of(failure));
                 }
-            });
+            }));
         }
 
         private void complete(HttpResponse<T> response, PickedInstance pick) {
@@ -298,6 +301,51 @@ public final class DiscoveryHttpClient extends HttpClient {
             } else {
                 result.completeExceptionally(failure);
             }
+        }
+    }
+
+    /**
+     * A request whose host is the name of a service.
+     *
+     * @param startedNanos when the caller sent it, on the monotonic clock
+     */
+    private record ServiceHttpRequest(HttpRequest request, long startedNanos) {
+        /** @throws IllegalArgumentException if the URL has a port, since that comes from the registry */
+        static ServiceHttpRequest of(HttpRequest request) {
+            if (request.uri().getPort() >= 0) {
+                throw new IllegalArgumentException(
+                        "the host is the name of a service, and the port comes from the registry; remove the port from "
+                                + request.uri());
+            }
+            return new ServiceHttpRequest(request, System.nanoTime());
+        }
+
+        String service() {
+            return request.uri().getHost();
+        }
+
+        /** Returns the rest of the timeout; empty if the request has none. */
+        Optional<Duration> timeLeft() {
+            return request.timeout().map(all -> all.minusNanos(System.nanoTime() - startedNanos));
+        }
+
+        /** Returns the request to one instance, with the rest of the timeout. */
+        HttpRequest forInstance(ServiceInstance instance) {
+            HttpRequest.Builder copy =
+                    HttpRequest.newBuilder(request, (name, value) -> true).uri(uriOf(instance));
+            timeLeft().ifPresent(copy::timeout);
+            return copy.build();
+        }
+
+        private URI uriOf(ServiceInstance instance) {
+            URI uri = request.uri();
+            String scheme = uri.getScheme();
+            String address = instance.ports().containsKey(scheme) ? instance.address(scheme) : instance.address();
+            return URI.create(scheme + "://" + address + uri.getRawPath() + querySuffix(uri.getRawQuery()));
+        }
+
+        private static String querySuffix(@Nullable String query) {
+            return query == null ? "" : "?" + query;
         }
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Service discovery for HTTP: {@link dev.pharos.discovery.http.DiscoveryHttpClient}, an {@code HttpClient} for which a
- * host is the name of a service.
+ * Service discovery for HTTP: {@link DiscoveryHttpClient}, an {@code HttpClient} for which a host is the name of a
+ * service.
  *
  * <p>Threads: any; responses and retries are processed on threads of the JDK's client.
  */

@@ -1,5 +1,6 @@
 package dev.pharos.discovery.internal;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static java.util.Objects.requireNonNull;
 
 import dev.pharos.client.Client;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -50,8 +52,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. The fields belong to the client's event loop.
  */
-// The ignored futures belong to scheduled tasks and to the last stages of chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class ConsumerAckReporter implements AutoCloseable {
 
     private static final Duration OWN_TTL = Duration.ofSeconds(10);
@@ -218,12 +218,12 @@ public final class ConsumerAckReporter implements AutoCloseable {
         acks.keySet().forEach(this::writeKey);
         Stream<CompletableFuture<?>> steps = Stream.concat(
                 Stream.of(next.session().leaseAsync()), keys.values().stream().map(PersistentKey::whenPresent));
-        CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
+        detach(CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, TAKE_OVER_MILLIS, TimeUnit.MILLISECONDS)
                 .whenComplete((done, failure) -> {
                     // A key completes its future under its monitor.
                     client.dispatcher().serialExecutor().execute(() -> end(previous, previousKeys));
-                });
+                }));
     }
 
     /** Keys have random names, so the session can be used again at once. */
@@ -359,7 +359,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
     }
 
     private void later(long millis, Runnable task) {
-        channel.eventLoop().schedule(() -> execute(task), millis, TimeUnit.MILLISECONDS);
+        Future<?> unused = channel.eventLoop().schedule(() -> execute(task), millis, TimeUnit.MILLISECONDS);
     }
 
     /** Stops following all services. Waits a moment until the member knows that. */
@@ -375,7 +375,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
                 closed.complete(null);
             } else {
                 RequestStream<FollowRequest> requests = stream.requests;
-                closed.thenRun(requests::close);
+                detach(closed.thenRun(requests::close));
                 requests.halfClose();
             }
         });

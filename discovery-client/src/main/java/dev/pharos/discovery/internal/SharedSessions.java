@@ -1,5 +1,7 @@
 package dev.pharos.discovery.internal;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
@@ -10,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
 /** Gives all parts of a program that need the same TTL the same session, so that it renews one lease. Thread-safe. */
 public final class SharedSessions {
@@ -95,11 +96,11 @@ public final class SharedSessions {
             if (isLast) {
                 shared.session.close();
             }
-            Future<?> unused = released.thenRun(() -> {
+            detach(released.thenRun(() -> {
                 synchronized (SharedSessions.this) {
                     shared.keys.remove(key);
                 }
-            });
+            }));
         }
     }
 }

@@ -6,9 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
-/**
- * The instances among which a {@link LoadBalancingStrategy} chooses; at least one. Immutable.
- */
+/** The instances among which a {@link LoadBalancingStrategy} chooses; at least one. Immutable. */
 public final class InstancePool {
     private static final double DOUBLE_UNIT = 0x1.0p-53;
 

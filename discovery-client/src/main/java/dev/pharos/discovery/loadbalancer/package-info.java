@@ -1,6 +1,5 @@
 /**
- * Client-side load balancing: {@link dev.pharos.discovery.loadbalancer.ServiceLoadBalancer} with its strategies, and
- * outlier detection.
+ * Client-side load balancing: {@link ServiceLoadBalancer} with its strategies, and outlier detection.
  *
  * <pre>
  *   available --consecutive failures--&gt; ejected --ejection time--&gt; available

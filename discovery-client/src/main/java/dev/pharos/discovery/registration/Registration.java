@@ -1,5 +1,7 @@
 package dev.pharos.discovery.registration;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Get;
@@ -546,7 +548,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             return instance.ports().isEmpty() && !portProblem.isEmpty();
         }
 
-        /** Returns why the instance gets no calls, or fewer, apart from the program's own status; empty if all is well. */
+        /**
+         * Returns why the instance gets no calls, or fewer, apart from the program's own status; empty if all is well.
+         */
         String problem() {
             return isMissingPort() ? portProblem : healthReason;
         }
@@ -558,7 +562,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             return DiscoveryJsonCodec.encode(
                     problem().isEmpty()
                             ? published
-                            : published.withAttributes(published.attributes().with(InstanceAttributes.HEALTH, problem())));
+                            : published.withAttributes(
+                                    published.attributes().with(InstanceAttributes.HEALTH, problem())));
         }
 
         String label() {
@@ -567,11 +572,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     }
 
     /**
-     * Watches the acknowledgements of a service's consumers until all have processed a revision. Called by one thread at a
-     * time.
+     * Watches the acknowledgements of a service's consumers until all have processed a revision. Called by one thread
+     * at a time.
      */
-    // The ignored futures are the last stages of their chains.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class ConsumerAckWaiter implements WatchListener {
         private final long revision;
         private final String prefix;
@@ -594,7 +597,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 long revision, Client client, String prefix, Supplier<CompletableFuture<Boolean>> mayHaveOthers) {
             ConsumerAckWaiter waiter = new ConsumerAckWaiter(revision, prefix, mayHaveOthers);
             Watcher watcher = client.watchAsync(WatchOptions.prefix(prefix).withInitialState(), waiter);
-            waiter.done.whenComplete((all, failure) -> watcher.close());
+            detach(waiter.done.whenComplete((all, failure) -> watcher.close()));
             return waiter.done;
         }
 
@@ -625,11 +628,11 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 }
             }
             if (acknowledged.isEmpty()) {
-                mayHaveOthers.get().thenAccept(isPossible -> {
+                detach(mayHaveOthers.get().thenAccept(isPossible -> {
                     if (!isPossible && acknowledged.isEmpty()) {
                         done.complete(null);
                     }
-                });
+                }));
             } else if (acknowledged.values().stream().allMatch(acked -> acked >= revision)) {
                 done.complete(null);
             }

@@ -36,7 +36,8 @@ final class CommonOptions {
     Duration timeout = Duration.ofSeconds(30);
 
     Client connect() {
-        ClientBuilder builder = ConnectionFlags.of(connection.given(), System.getenv()).builder();
+        ClientBuilder builder =
+                ConnectionFlags.of(connection.given(), System.getenv()).builder();
         return (registry.clusterPort == null ? builder : builder.autoSyncInterval(SYNC_MEMBERS)).build();
     }
 

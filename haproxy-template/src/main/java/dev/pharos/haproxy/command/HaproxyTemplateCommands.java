@@ -132,8 +132,8 @@ public final class HaproxyTemplateCommands {
     }
 
     /**
-     * Shows which lines of the files come from which keys of a service. This works with any template: it renders the files
-     * once without each key, and the lines that are missing then come from that key.
+     * Shows which lines of the files come from which keys of a service. This works with any template: it renders the
+     * files once without each key, and the lines that are missing then come from that key.
      */
     @Command(name = "explain", description = "Tells which keys of a service, of which revisions, made which lines.")
     private static final class ExplainCommand implements Callable<Integer> {
@@ -160,7 +160,8 @@ public final class HaproxyTemplateCommands {
                 out.println(service + ": " + serviceSnapshot);
                 conflict(sight).ifPresent(reason -> out.println("conflict: " + reason));
                 DiscoveryKeys keys = new DiscoveryKeys(options.registry.folder);
-                for (KeyValue pair : preview.registry().catalog().rawSnapshot().withPrefix(keys.servicePrefix(service))) {
+                for (KeyValue pair :
+                        preview.registry().catalog().rawSnapshot().withPrefix(keys.servicePrefix(service))) {
                     out.println(TerminalText.line(pair.key().toUtf8() + " @" + pair.modRevision() + " "
                             + pair.value().toUtf8()));
                     ServiceSnapshot without = keys.parse(pair.key())
@@ -230,7 +231,8 @@ public final class HaproxyTemplateCommands {
 
     @Command(
             name = "rollback",
-            description = "Puts an earlier generation back in force. It stays, whatever the registry says, until 'resume'.")
+            description =
+                    "Puts an earlier generation back in force. It stays, whatever the registry says, until 'resume'.")
     private static final class RollbackCommand implements Callable<Integer> {
         @Mixin
         private CommonOptions options = new CommonOptions();

@@ -12,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -90,10 +89,5 @@ final class RenderPreview implements AutoCloseable {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-    }
-
-    /** Indents lines by a number of blanks. */
-    static Stream<String> indented(List<String> lines, int blanks) {
-        return lines.stream().map(line -> " ".repeat(blanks) + line);
     }
 }

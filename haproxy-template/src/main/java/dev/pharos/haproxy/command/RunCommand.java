@@ -313,8 +313,8 @@ final class RunCommand implements Callable<Integer> {
     }
 
     /**
-     * Runs the user's hook command on a background thread, one run at a time. Several changes during a run cause only one
-     * more run.
+     * Runs the user's hook command on a background thread, one run at a time. Several changes during a run cause only
+     * one more run.
      */
     private static final class HookRunner {
         private static final System.Logger LOG = System.getLogger(HookRunner.class.getName());

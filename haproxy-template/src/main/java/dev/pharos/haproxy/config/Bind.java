@@ -16,7 +16,7 @@ import java.util.Set;
  */
 public record Bind(
         ConfigSection section, String address, String host, int firstPort, int lastPort, List<String> options) {
-    public static final String ANY = "any";
+    static final String ANY = "any";
 
     private static final String ANY_IP4 = "0.0.0.0";
     private static final String ANY_IP6 = "::";

@@ -67,8 +67,6 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
 
     /** Compares the lists of sections of two configurations. */
     private static final class SectionListDiff {
-        private SectionListDiff() {}
-
         static List<String> difference(List<ConfigSection> before, List<ConfigSection> after) {
             List<String> differences = new ArrayList<>();
             if (headers(before).equals(headers(after))) {
@@ -97,8 +95,6 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
 
     /** Compares lists of lines whose order matters. */
     private static final class OrderedLinesDiff {
-        private OrderedLinesDiff() {}
-
         /** Describes the first difference; empty if there is none. */
         static Optional<String> difference(List<String> before, List<String> after) {
             int common = Math.min(before.size(), after.size());
@@ -125,8 +121,6 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
 
     /** Compares the servers of a backend. Their order doesn't matter, and unchanged lines aren't parsed. */
     private static final class ServerListDiff {
-        private ServerListDiff() {}
-
         static List<ServerChange> changes(BackendSection before, BackendSection after) {
             Set<String> gone = new LinkedHashSet<>(before.serverLines());
             List<String> come = new ArrayList<>();

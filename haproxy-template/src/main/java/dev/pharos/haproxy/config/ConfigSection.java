@@ -27,7 +27,7 @@ public final class ConfigSection {
     }
 
     /** Returns the keyword of the section, such as {@code backend}. */
-    public String kind() {
+    String kind() {
         return header.isEmpty() ? "" : header.get(0);
     }
 

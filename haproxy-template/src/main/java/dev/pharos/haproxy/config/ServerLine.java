@@ -43,7 +43,8 @@ public record ServerLine(String name, ServerAddress address, ServerLineOptions o
         private static final String IP6 = "[0-9a-fA-F:.]*:[0-9a-fA-F:.]*";
 
         static ServerAddress of(String word) {
-            String plain = word.startsWith("ipv4@") || word.startsWith("ipv6@") ? word.substring("ipv4@".length()) : word;
+            String plain =
+                    word.startsWith("ipv4@") || word.startsWith("ipv6@") ? word.substring("ipv4@".length()) : word;
             int colon = plain.lastIndexOf(':');
             if (colon < 0 || plain.endsWith("]")) {
                 return new ServerAddress(withoutBrackets(plain), "");

@@ -146,8 +146,6 @@ public final class ServerLineOptions {
                 "tlsv12",
                 "tlsv13");
 
-        private ServerOptionArity() {}
-
         /** All others have one value; {@code usesrc} and {@code interface} count as separate options. */
         static int values(String word) {
             return word.startsWith("no-") || ALONE.contains(word) ? 0 : 1;

@@ -1,7 +1,6 @@
 /**
- * A parser for HAProxy's configuration, and the difference between two configurations: {@link
- * dev.pharos.haproxy.config.HaproxyConfig} has the sections, lines and servers, {@link
- * dev.pharos.haproxy.config.ConfigDiff} the changes.
+ * A parser for HAProxy's configuration, and the difference between two configurations: {@link HaproxyConfig} has the
+ * sections, lines and servers, {@link ConfigDiff} the changes.
  */
 @NullMarked
 package dev.pharos.haproxy.config;

@@ -37,7 +37,7 @@ public final class GenerationStore {
      *
      * @param kept how many generations are kept; the oldest ones are deleted first
      */
-    public GenerationStore(Path folder, int kept) {
+    GenerationStore(Path folder, int kept) {
         this.folder = folder;
         this.kept = kept;
     }

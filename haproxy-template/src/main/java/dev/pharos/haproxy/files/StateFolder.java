@@ -103,7 +103,9 @@ public final class StateFolder {
         return folder.toString();
     }
 
-    /** A file lock between processes: only its holder changes the files. The kernel releases it when the process ends. */
+    /**
+     * A file lock between processes: only its holder changes the files. The kernel releases it when the process ends.
+     */
     public static final class ProcessLock implements AutoCloseable {
         private final FileChannel channel;
 
@@ -112,7 +114,7 @@ public final class StateFolder {
         }
 
         /** Acquires the lock; blocks while another process holds it. */
-        public static ProcessLock take(Path lock) throws IOException {
+        static ProcessLock take(Path lock) throws IOException {
             FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             try {
                 channel.lock();
@@ -124,7 +126,7 @@ public final class StateFolder {
         }
 
         /** Acquires the lock without waiting; returns empty if another process holds it. */
-        public static Optional<ProcessLock> tryTake(Path lock) throws IOException {
+        static Optional<ProcessLock> tryTake(Path lock) throws IOException {
             FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (channel.tryLock() == null) {
                 channel.close();

@@ -13,7 +13,7 @@ import java.util.Locale;
  */
 public record Claim(String service, Kind kind, String value) {
     /** The setting for a dedicated port. */
-    public static final String PORT = "port";
+    static final String PORT = "port";
 
     static final String HOSTS = "hosts";
 

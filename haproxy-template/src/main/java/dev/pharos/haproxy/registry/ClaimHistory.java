@@ -1,5 +1,7 @@
 package dev.pharos.haproxy.registry;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
@@ -61,7 +63,7 @@ final class ClaimHistory implements AutoCloseable {
         this.cache = PrefixCache.open(client, folder(), cacheFiles.keys(folder()));
         cache.addListener(update -> whenChanged.run());
         // The cache only counts as ready after its listeners have got the first state.
-        CompletableFuture<?> unused = cache.ready().thenRun(whenChanged);
+        detach(cache.ready().thenRun(whenChanged));
     }
 
     private String folder() {

@@ -6,9 +6,7 @@ import dev.pharos.runtime.process.ProgramMetrics;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.Tenant;
 
-/**
- * Divides the heap of {@code haproxy-template}. Every limit that depends on the size of the heap is in this file.
- */
+/** Divides the heap of {@code haproxy-template}. Every limit that depends on the size of the heap is in this file. */
 public final class GeneratorMemoryPlan {
     private final long heapBytes = HeapBudget.heapBytes();
 
@@ -20,7 +18,7 @@ public final class GeneratorMemoryPlan {
     /** Instances that are kept for up to a day, so that their service does not become empty. */
     private final FairBudget retained = budget.share("retained-instances", heapBytes / 8);
 
-    public GeneratorMemoryPlan() {
+    GeneratorMemoryPlan() {
         budget.reserve("runtime", runtimeBytes());
         budget.measure("registry", registryBytes(), registry::usedBytes);
         // A round has the running configuration and the next one. Each is much smaller than the records behind it.

@@ -1,5 +1,7 @@
 package dev.pharos.haproxy.registry;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
 import dev.pharos.client.internal.CallbackThreadPool;
@@ -81,7 +83,7 @@ public final class HostResolver {
             asked = names;
             askedAt = now;
             task = CompletableFuture.runAsync(() -> names.forEach(this::lookUp), threads);
-            var unused = task.thenRun(whenChanged);
+            detach(task.thenRun(whenChanged));
             return hasNew;
         }
 
@@ -190,7 +192,7 @@ public final class HostResolver {
         save();
         if (!used.isEmpty() && timer.isDone()) {
             timer = new CompletableFuture<>().completeOnTimeout(null, REFRESH.toMillis(), TimeUnit.MILLISECONDS);
-            var unused = timer.thenRun(whenChanged);
+            detach(timer.thenRun(whenChanged));
         }
     }
 

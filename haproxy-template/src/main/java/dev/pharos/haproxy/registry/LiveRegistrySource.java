@@ -1,5 +1,7 @@
 package dev.pharos.haproxy.registry;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
@@ -87,7 +89,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         catalog.cachedServices().forEach((name, snapshot) -> memory(name).judge(snapshot, copied));
         catalog.addListener(update -> whenChanged.run());
         // A registry without services causes no update events.
-        var unused = catalog.ready().thenRun(whenChanged);
+        detach(catalog.ready().thenRun(whenChanged));
     }
 
     private void remember(String name, RetainedInstances instances) {
@@ -277,8 +279,8 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     }
 
     /**
-     * Tells draining instances when this program sends them no new requests, so that they don't have to guess how long to
-     * wait. Not thread-safe.
+     * Tells draining instances when this program sends them no new requests, so that they don't have to guess how long
+     * to wait. Not thread-safe.
      */
     private static final class ConsumerAckPublisher implements AutoCloseable {
         private final ConsumerAckReporter acks;

@@ -174,15 +174,13 @@ final class RegistryFunctions {
     }
 
     /**
-     * Assigns instances to a fixed number of server slots, some of them free, for a HAProxy that can change servers but not
-     * add any. Instances mostly keep their slot when others are added or removed, although no state is stored. The number
-     * of slots grows in steps.
+     * Assigns instances to a fixed number of server slots, some of them free, for a HAProxy that can change servers but
+     * not add any. Instances mostly keep their slot when others are added or removed, although no state is stored. The
+     * number of slots grows in steps.
      */
     private static final class ServerSlots {
         private static final Map<String, Object> FREE =
                 Map.of("address", "127.0.0.1:1", "weight", 0, "enabled", false, "zone", "");
-
-        private ServerSlots() {}
 
         /** Returns all slots; their number is a multiple of the step. */
         static List<Map<String, Object>> assign(List<Map<String, Object>> instances, int step) {

@@ -134,8 +134,8 @@ final class TemplateExtension extends AbstractExtension {
 
     /**
      * Creates HAProxy's {@code tcp-check} lines for gRPC's health check ({@code grpc.health.v1.Health/Check}), because
-     * HAProxy has no gRPC client. The check sends one HTTP/2 call as bytes, and expects the answer SERVING. The headers are
-     * HPACK literals (RFC 7541, 6.2.2).
+     * HAProxy has no gRPC client. The check sends one HTTP/2 call as bytes, and expects the answer SERVING. The headers
+     * are HPACK literals (RFC 7541, 6.2.2).
      */
     private static final class GrpcTcpCheck {
         private static final int DATA = 0;
@@ -155,8 +155,6 @@ final class TemplateExtension extends AbstractExtension {
         private static final String SERVING = "00000000020801";
 
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-
-        private GrpcTcpCheck() {}
 
         /**
          * Returns the lines for a backend.
@@ -214,7 +212,9 @@ final class TemplateExtension extends AbstractExtension {
             }
         }
 
-        /** Writes a header whose name is in the static table: four bits for the index, and the rest in a second byte. */
+        /**
+         * Writes a header whose name is in the static table: four bits for the index, and the rest in a second byte.
+         */
         private void indexed(int name, String value) {
             if (name < MAX_IN_PREFIX) {
                 bytes.write(name);
@@ -240,8 +240,6 @@ final class TemplateExtension extends AbstractExtension {
      * {@code meta.team}.
      */
     private static final class ListFilters {
-        private ListFilters() {}
-
         static List<Object> of(@Nullable Object input) {
             if (input instanceof Map<?, ?> map) {
                 List<Object> entries = new ArrayList<>();
@@ -268,7 +266,9 @@ final class TemplateExtension extends AbstractExtension {
                     : one.toString().compareTo(other.toString());
         }
 
-        /** Keeps the items whose property has this value or contains it. Without a value, it keeps those with any value. */
+        /**
+         * Keeps the items whose property has this value or contains it. Without a value, it keeps those with any value.
+         */
         static List<Object> where(TemplateArguments arguments) {
             Optional<String> name = Optional.of(arguments.text("name"));
             Optional<String> wanted = arguments.optional("value");

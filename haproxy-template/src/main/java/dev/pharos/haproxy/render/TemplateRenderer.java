@@ -162,7 +162,9 @@ public final class TemplateRenderer {
         return TagLineTrimmer.finish(text.toString());
     }
 
-    /** Converts exceptions of the template engine into ones that show the author the line and the word with the error. */
+    /**
+     * Converts exceptions of the template engine into ones that show the author the line and the word with the error.
+     */
     private static final class TemplateExceptionFactory {
         private static final Pattern QUOTED = Pattern.compile("\"([^\"]+)\"|\\[([^]]+)]");
         private static final Pattern TAG = Pattern.compile("\\{[{%]");
@@ -211,13 +213,49 @@ public final class TemplateRenderer {
 
         /** Returns the column of the word, or else of the first tag. */
         private static int column(String source, String word) {
-            Matcher whole =
-                    Pattern.compile("(?<!\\w)" + Pattern.quote(word) + "(?!\\w)").matcher(source);
+            Matcher whole = Pattern.compile("(?<!\\w)" + Pattern.quote(word) + "(?!\\w)")
+                    .matcher(source);
             if (!word.isEmpty() && whole.find()) {
                 return whole.start() + 1;
             }
             Matcher tag = TAG.matcher(source);
             return tag.find() ? tag.start() + 1 : 1;
+        }
+    }
+
+    /** An error in a template. The message contains the position and the line. */
+    public static final class TemplateException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private final String file;
+        private final int line;
+        private final int column;
+
+        /**
+         * Creates an exception for an error at a position.
+         *
+         * @param line counted from 1; 0 if it is unknown
+         * @param column counted from 1
+         */
+        TemplateException(String file, int line, int column, String what, String source) {
+            super(line == 0 ? file + ": " + what : message(file, line, column, what, source));
+            this.file = file;
+            this.line = line;
+            this.column = column;
+        }
+
+        private static String message(String file, int line, int column, String what, String source) {
+            String pointer =
+                    source.substring(0, Math.min(column - 1, source.length())).replaceAll("[^\t]", " ") + "^";
+            return "%s:%d:%d: %s%n%s%n%s".formatted(file, line, column, what, source, pointer);
+        }
+
+        int line() {
+            return line;
+        }
+
+        int column() {
+            return column;
         }
     }
 }

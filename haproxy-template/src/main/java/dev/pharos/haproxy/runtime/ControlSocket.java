@@ -170,8 +170,6 @@ public final class ControlSocket {
     private static final class SocketAddressParser {
         private static final Pattern FAMILY = Pattern.compile("^(unix|ipv4|ipv6)@");
 
-        private SocketAddressParser() {}
-
         static SocketAddress of(String text) {
             String plain = FAMILY.matcher(text).replaceFirst("");
             if (plain.startsWith("/")) {

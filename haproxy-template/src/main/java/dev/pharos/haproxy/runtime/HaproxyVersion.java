@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * @param version as HAProxy reports it, such as {@code 2.6.12-1+deb12u4}
  * @param serverWords the options that it accepts for dynamic servers; empty before 2.6, where they were experimental
  */
-public record HaproxyVersion(String version, Set<String> serverWords) {
+record HaproxyVersion(String version, Set<String> serverWords) {
     private static final Pattern PROCESS = Pattern.compile("(?m)^Pid: ([0-9]+)$");
     private static final Pattern VERSION = Pattern.compile("(?m)^Version: (.+)$");
     private static final List<RuntimeCommand> QUESTIONS = List.of(
@@ -21,7 +21,7 @@ public record HaproxyVersion(String version, Set<String> serverWords) {
             RuntimeCommand.ask("help add server"),
             RuntimeCommand.ask("add server help"));
 
-    public HaproxyVersion {
+    HaproxyVersion {
         serverWords = Set.copyOf(serverWords);
     }
 
@@ -30,7 +30,7 @@ public record HaproxyVersion(String version, Set<String> serverWords) {
      *
      * @throws IOException if it doesn't answer
      */
-    public static HaproxyVersion of(HaproxyWorker worker) throws IOException {
+    static HaproxyVersion of(HaproxyWorker worker) throws IOException {
         List<String> answers = worker.ask(QUESTIONS);
         boolean takesServers = answers.get(1).contains("add server <");
         return new HaproxyVersion(
@@ -38,7 +38,7 @@ public record HaproxyVersion(String version, Set<String> serverWords) {
     }
 
     /** Returns the process id in an answer to {@code show info}. */
-    public static long process(String info) throws IOException {
+    static long process(String info) throws IOException {
         return Long.parseLong(find(PROCESS, info));
     }
 
@@ -69,8 +69,6 @@ public record HaproxyVersion(String version, Set<String> serverWords) {
                 port proto proxy-v2-options rise send-proxy send-proxy-v2 send-proxy-v2-ssl
                 send-proxy-v2-ssl-cn slowstart sni source ssl ssl-max-ver ssl-min-ver tfo tls-tickets
                 track usesrc verify verifyhost weight ws""".split("\\s"));
-
-        private DynamicServerKeywords() {}
 
         /**
          * Returns the supported options.

@@ -25,18 +25,13 @@ public final class HaproxyWorker {
     }
 
     /** Returns a worker that is reached through its own {@code stats socket}, which needs {@code level admin}. */
-    public static HaproxyWorker at(ControlSocket stats) {
+    static HaproxyWorker at(ControlSocket stats) {
         return new HaproxyWorker(stats, "");
     }
 
     /** Returns a worker that is reached through the master's socket, the value of HAProxy's option {@code -S}. */
     public static HaproxyWorker behind(ControlSocket master) {
         return new HaproxyWorker(master, "@1 ");
-    }
-
-    /** Returns whether the socket accepts connections. The master's socket does so even without a worker. */
-    public boolean isReachable() {
-        return socket.isOpen();
     }
 
     /**
@@ -75,7 +70,7 @@ public final class HaproxyWorker {
      *
      * @throws IOException if HAProxy doesn't answer; some of the commands may have been executed
      */
-    public Optional<String> tell(List<RuntimeCommand> commands) throws IOException {
+    Optional<String> tell(List<RuntimeCommand> commands) throws IOException {
         List<String> answers = ask(commands);
         for (int each = 0; each < answers.size(); each++) {
             Optional<String> fault = commands.get(each).fault(answers.get(each));
@@ -93,8 +88,6 @@ public final class HaproxyWorker {
 
     /** Splits the response to a line with several commands. Each answer ends with an empty line, and contains none. */
     private static final class ResponseSplitter {
-        private ResponseSplitter() {}
-
         static List<String> split(String text) {
             List<String> answers = new ArrayList<>();
             int start = 0;

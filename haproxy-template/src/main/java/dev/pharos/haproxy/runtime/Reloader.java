@@ -42,9 +42,9 @@ public interface Reloader {
     }
 
     /**
-     * Reloads HAProxy through the master's socket. Up to 2.6 the master doesn't answer but restarts itself; newer versions
-     * answer when the reload has finished. Both count their reloads and failures, which shows when it has finished and
-     * whether it succeeded.
+     * Reloads HAProxy through the master's socket. Up to 2.6 the master doesn't answer but restarts itself; newer
+     * versions answer when the reload has finished. Both count their reloads and failures, which shows when it has
+     * finished and whether it succeeded.
      */
     final class MasterReloader implements Reloader {
         private static final String FAILED = "Success=0";
@@ -73,8 +73,8 @@ public interface Reloader {
         }
 
         /**
-         * A master that restarts itself may close the connection. That means that a reload is in progress, even if another
-         * request has caused it.
+         * A master that restarts itself may close the connection. That means that a reload is in progress, even if
+         * another request has caused it.
          */
         private String askForReload(Duration timeout) throws IOException {
             try {
@@ -106,7 +106,8 @@ public interface Reloader {
 
         private static boolean isSettled(ProcessList before, ProcessList now) throws IOException {
             if (now.failed() > 0) {
-                throw new IOException("HAProxy refused the configuration and goes on with the old one; its log says why");
+                throw new IOException(
+                        "HAProxy refused the configuration and goes on with the old one; its log says why");
             }
             // After a failed reload, newer versions list the active process among the old workers.
             return !now.workers().isEmpty()
@@ -127,8 +128,8 @@ public interface Reloader {
     }
 
     /**
-     * Reloads HAProxy with an external command. The command may return before the reload has finished. Success shows only
-     * in the process id, which changes; a failure shows only as a timeout.
+     * Reloads HAProxy with an external command. The command may return before the reload has finished. Success shows
+     * only in the process id, which changes; a failure shows only as a timeout.
      */
     final class CommandReloader implements Reloader {
         private final CommandSupplier supplier;

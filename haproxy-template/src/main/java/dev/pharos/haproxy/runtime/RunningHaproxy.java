@@ -1,8 +1,10 @@
 package dev.pharos.haproxy.runtime;
 
+import dev.pharos.haproxy.config.BackendSection;
 import dev.pharos.haproxy.config.ConfigDiff;
 import dev.pharos.haproxy.config.HaproxyConfig;
 import dev.pharos.haproxy.config.ServerChange;
+import dev.pharos.haproxy.config.ServerLine;
 import dev.pharos.haproxy.runtime.DrainingServer.AfterDrain;
 import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult.Method;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions.ServerUpdates;
@@ -10,15 +12,21 @@ import dev.pharos.haproxy.runtime.UpdatePlan.ServerUpdate;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -259,7 +267,8 @@ public final class RunningHaproxy implements AutoCloseable {
         }
 
         /**
-         * Executes the updates and verifies them. Returns why HAProxy has to reload instead; empty if everything succeeded.
+         * Executes the updates and verifies them. Returns why HAProxy has to reload instead; empty if everything
+         * succeeded.
          *
          * @throws IOException if HAProxy doesn't answer
          */
@@ -371,13 +380,14 @@ public final class RunningHaproxy implements AutoCloseable {
         }
 
         /**
-         * A failure doesn't prevent the reload: without the file, dead servers only get requests until their first health
-         * check.
+         * A failure doesn't prevent the reload: without the file, dead servers only get requests until their first
+         * health check.
          */
         private void saveServerState(ServerStateFile file, HaproxyConfig wanted) {
             try {
                 file.write(
-                        wanted, ServerStateParser.parse(worker.ask(STATUS_COMMANDS).get(1)));
+                        wanted,
+                        ServerStateParser.parse(worker.ask(STATUS_COMMANDS).get(1)));
             } catch (IOException unwritten) {
                 LOG.log(
                         Level.WARNING,
@@ -395,6 +405,235 @@ public final class RunningHaproxy implements AutoCloseable {
                         "the file of server states is out of date and stays so: {0}",
                         unwritten.getMessage());
             }
+        }
+    }
+
+    /**
+     * Drains removed servers, and deletes them when they are idle. Sessions that last longer than the drain time are
+     * closed. Guarded by its owner, which passes the time in.
+     */
+    private static final class ServerDrainer {
+        private static final Logger LOG = System.getLogger(ServerDrainer.class.getName());
+
+        /** Idle connections also prevent a deletion, and HAProxy closes them gradually. */
+        private static final long TIMEOUT_AFTER_CUT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+        /** Each deletion stops all threads of HAProxy for a moment, even if it fails. */
+        private static final int MAX_AT_ONCE = 200;
+
+        private final HaproxyWorker worker;
+        private final long drainNanos;
+        private final Map<String, DrainingServer> going = new LinkedHashMap<>();
+
+        ServerDrainer(HaproxyWorker worker, Duration drainTime) {
+            this.worker = worker;
+            this.drainNanos = drainTime.toNanos();
+        }
+
+        /** Starts to drain a server that is already in maintenance. */
+        void begin(String server, ServerLine line, AfterDrain drain, long now) {
+            going.put(server, new DrainingServer(server, line, drain, now));
+        }
+
+        /** Turns the addition of a server that is still draining into a change, because HAProxy still has it. */
+        ServerChange amend(ServerChange change) {
+            DrainingServer drainingServer = going.get(change.server());
+            return drainingServer == null || change.before().isPresent()
+                    ? change
+                    : new ServerChange(
+                            change.backend(), Optional.of(drainingServer.line().disabled()), change.after());
+        }
+
+        /** Stops draining a server that is used again. */
+        void stop(String server) {
+            going.remove(server);
+        }
+
+        /** Forgets all servers. The new process doesn't have them after a reload. */
+        void clear() {
+            going.clear();
+        }
+
+        /** Deletes idle servers, and closes the sessions of those whose drain time is over. */
+        void checkDrained(long now) throws IOException {
+            List<DrainingServer> due = going.values().stream()
+                    .filter(drainingServer -> drainingServer.isDue(now))
+                    .limit(MAX_AT_ONCE)
+                    .toList();
+            List<DrainingServer> late = due.stream()
+                    .filter(drainingServer -> drainingServer.isOlderThan(drainNanos, now))
+                    .toList();
+            sendToEach(late, ServerCommands::cutOff);
+            late.stream()
+                    .filter(drainingServer -> drainingServer.drain() == AfterDrain.KEPT)
+                    .forEach(drainingServer -> going.remove(drainingServer.server()));
+
+            List<DrainingServer> idle = due.stream()
+                    .filter(drainingServer -> drainingServer.drain() == AfterDrain.DELETED)
+                    .toList();
+            List<String> answers = sendToEach(idle, ServerCommands::delete);
+            due.forEach(drainingServer -> drainingServer.postponeCheck(now));
+            for (int each = 0; each < idle.size(); each++) {
+                handleDeleteResponse(idle.get(each), answers.get(each), now);
+            }
+        }
+
+        private List<String> sendToEach(List<DrainingServer> departures, Function<String, RuntimeCommand> command)
+                throws IOException {
+            return worker.ask(departures.stream()
+                    .map(drainingServer -> command.apply(drainingServer.server()))
+                    .toList());
+        }
+
+        private void handleDeleteResponse(DrainingServer drainingServer, String answer, long now) {
+            if (answer.contains("Server deleted") || answer.contains("No such server")) {
+                going.remove(drainingServer.server());
+            } else if (drainingServer.isOlderThan(drainNanos + TIMEOUT_AFTER_CUT_NANOS, now)) {
+                LOG.log(
+                        Level.WARNING,
+                        "{0} stays in maintenance until the next reload: {1}",
+                        drainingServer.server(),
+                        answer);
+                going.remove(drainingServer.server());
+            }
+        }
+    }
+
+    /**
+     * Compares the servers of a running HAProxy with those of a configuration. The health of a server is not a
+     * difference.
+     */
+    private static final class DriftDetector {
+        private final Map<String, ServerState> states = new HashMap<>();
+
+        DriftDetector(List<ServerState> states) {
+            states.forEach(state -> this.states.put(state.server(), state));
+        }
+
+        /** Returns all differences: first the servers of the configuration, in its order, then the unexpected ones. */
+        List<String> differences(List<BackendSection> backends) {
+            List<String> differences = new ArrayList<>();
+            Map<String, ServerState> left = new HashMap<>(states);
+            for (BackendSection backend : backends) {
+                for (ServerLine server : backend.servers()) {
+                    String name = backend.name() + "/" + server.name();
+                    left.remove(name);
+                    if (backend.isPlain()) {
+                        difference(name, server).ifPresent(differences::add);
+                    }
+                }
+                left.values()
+                        .removeIf(state -> state.backend().equals(backend.name())
+                                && (!backend.isPlain() || backend.makes(state.name())));
+            }
+            left.keySet().stream()
+                    .sorted()
+                    .map(this::surplus)
+                    .flatMap(Optional::stream)
+                    .forEach(differences::add);
+            return differences;
+        }
+
+        /**
+         * Describes a server that isn't in the configuration. Servers in maintenance are ignored: they get no requests,
+         * and disappear with the next reload at the latest. So are HAProxy's internal servers, whose names start with
+         * {@code <}.
+         */
+        Optional<String> surplus(String server) {
+            return Optional.ofNullable(states.get(server))
+                    .filter(state -> !state.isInMaintenance() && !server.startsWith("<"))
+                    .map(state -> server + " is there and should not be");
+        }
+
+        Optional<String> difference(String name, ServerLine wanted) {
+            ServerState state = states.get(name);
+            if (state == null) {
+                return Optional.of(name + " is missing");
+            }
+            if (wanted.address().isLiteral()
+                    && !state.isAt(wanted.address().host(), wanted.address().port())) {
+                return Optional.of(
+                        name + " is at " + state.address() + ":" + state.port() + " instead of " + wanted.address());
+            }
+            // An agent on the server's host may change its weight and state.
+            return wanted.options().has("agent-check") ? Optional.empty() : stateDifference(name, wanted, state);
+        }
+
+        private static Optional<String> stateDifference(String name, ServerLine wanted, ServerState state) {
+            if (state.isInMaintenance() != wanted.isDisabled()) {
+                return Optional.of(name + (wanted.isDisabled() ? " is not" : " is") + " in maintenance");
+            }
+            if (state.isDrained() && !wanted.weight().equals("0") && !wanted.isDisabled()) {
+                return Optional.of(name + " is drained");
+            }
+            return state.weight().equals(wanted.weight())
+                    ? Optional.empty()
+                    : Optional.of(name + " has the weight " + state.weight() + " instead of " + wanted.weight());
+        }
+    }
+
+    /**
+     * HAProxy's {@code server-state-file}. A new process regards every server as healthy until a health check fails.
+     * This file tells it which ones the old process had found dead, so that those get no requests.
+     *
+     * <p>For HAProxy, the file has priority over the configuration, even for ports and weights. So it contains only
+     * dead servers, with the addresses of the new configuration, and it is emptied after the reload.
+     */
+    private static final class ServerStateFile {
+        private final Path file;
+
+        private ServerStateFile(Path file) {
+            this.file = file;
+        }
+
+        /** Returns the file that a configuration names; empty if it names none. */
+        public static Optional<ServerStateFile> of(HaproxyConfig config) {
+            Optional<Path> base = config.setting("global", "server-state-base").map(Path::of);
+            return config.setting("global", "server-state-file")
+                    .map(name -> base.map(folder -> folder.resolve(name)).orElse(Path.of(name)))
+                    .filter(Path::isAbsolute)
+                    .map(ServerStateFile::new);
+        }
+
+        /** Writes the servers that are down and have the same address in the new configuration. */
+        public void write(HaproxyConfig wanted, List<ServerState> states) throws IOException {
+            Map<String, ServerState> dead = new HashMap<>();
+            states.stream().filter(ServerState::isDown).forEach(state -> dead.put(state.server(), state));
+            StringBuilder text = new StringBuilder(ServerStateParser.EMPTY);
+            for (BackendSection backend : dead.isEmpty() ? List.<BackendSection>of() : wanted.backends()) {
+                for (ServerLine server : backend.servers()) {
+                    ServerState state = dead.get(backend.name() + "/" + server.name());
+                    if (state != null && isSame(server, state)) {
+                        text.append(line(backend, server, state));
+                    }
+                }
+            }
+            Files.writeString(file, text);
+        }
+
+        private static boolean isSame(ServerLine server, ServerState state) {
+            return server.options().has("check")
+                    && !server.isDisabled()
+                    && state.isAt(server.address().host(), server.address().port());
+        }
+
+        /** Columns that override the configuration get its values, or neutral ones. */
+        private static String line(BackendSection backend, ServerLine server, ServerState state) {
+            return String.join(
+                    " ",
+                    "1 " + backend.name() + " 1 " + server.name(),
+                    state.address() + " 0 0",
+                    server.weight() + " " + server.weight(),
+                    state.field("srv_time_since_last_change") + " " + state.field("srv_check_status"),
+                    "2 0 6 0 0 0 -",
+                    server.address().port(),
+                    "- " + (server.options().has("ssl") ? "1" : "0"),
+                    "0 - - 0\n");
+        }
+
+        /** Empties the file. It isn't deleted, because HAProxy warns if it is missing. */
+        public void clear() throws IOException {
+            Files.writeString(file, ServerStateParser.EMPTY);
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  */
 public record RuntimeCommand(String text, ExpectedResponse expected) {
     /** The answer of HAProxy after success. */
-    public enum ExpectedResponse {
+    enum ExpectedResponse {
         /** Any answer; the caller checks it. */
         ANY(""),
         SILENCE("^$"),
@@ -33,7 +33,7 @@ public record RuntimeCommand(String text, ExpectedResponse expected) {
     }
 
     /** Describes the error if this isn't the expected answer. */
-    public Optional<String> fault(String answer) {
+    Optional<String> fault(String answer) {
         if (expected.isIn(answer)) {
             return Optional.empty();
         }

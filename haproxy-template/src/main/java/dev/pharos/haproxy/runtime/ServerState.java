@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The current state of a server: a line of {@code show servers state}. Immutable. */
-public final class ServerState {
+final class ServerState {
     private static final String FAILED = "2";
     private static final int FORCED_MAINTENANCE = 0x01;
     private static final int FORCED_DRAIN = 0x08;
@@ -20,33 +20,33 @@ public final class ServerState {
     }
 
     /** Returns the value of a column, named as in HAProxy's manual; {@code -} if HAProxy doesn't report it. */
-    public String field(String column) {
+    String field(String column) {
         Integer place = columns.get(column);
         return place == null || place >= fields.size() ? "-" : fields.get(place);
     }
 
-    public String backend() {
+    String backend() {
         return field("be_name");
     }
 
-    public String name() {
+    String name() {
         return field("srv_name");
     }
 
     /** Returns the name in HAProxy's commands: {@code backend/server}. */
-    public String server() {
+    String server() {
         return backend() + "/" + name();
     }
 
-    public String address() {
+    String address() {
         return field("srv_addr");
     }
 
-    public String port() {
+    String port() {
         return field("srv_port");
     }
 
-    public String weight() {
+    String weight() {
         return field("srv_uweight");
     }
 
@@ -55,12 +55,12 @@ public final class ServerState {
      * Maintenance from the configuration has another flag, which is never cleared and so says nothing about the current
      * state.
      */
-    public boolean isInMaintenance() {
+    boolean isInMaintenance() {
         return has(FORCED_MAINTENANCE);
     }
 
     /** Returns whether the server gets no new sessions. */
-    public boolean isDrained() {
+    boolean isDrained() {
         return has(FORCED_DRAIN);
     }
 
@@ -70,7 +70,7 @@ public final class ServerState {
     }
 
     /** Returns whether the server has this IP address and port. Different spellings of an IPv6 address are equal. */
-    public boolean isAt(String host, String port) {
+    boolean isAt(String host, String port) {
         return port().equals(port) && (address().equals(host) || isSameAddress(host));
     }
 
@@ -85,7 +85,7 @@ public final class ServerState {
     }
 
     /** Returns whether a health check has failed and taken the server out of service. */
-    public boolean isDown() {
+    boolean isDown() {
         return field("srv_op_state").equals("0") && field("srv_check_result").equals(FAILED) && !isInMaintenance();
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Parses the answer to {@code show servers state}. Columns are found by name, because newer versions add some. */
-public final class ServerStateParser {
+final class ServerStateParser {
     /** The columns of a server state file, in the required order. */
     private static final String COLUMNS = "# be_id be_name srv_id srv_name srv_addr srv_op_state srv_admin_state"
             + " srv_uweight srv_iweight srv_time_since_last_change srv_check_status srv_check_result srv_check_health"
@@ -16,7 +16,7 @@ public final class ServerStateParser {
             + " srv_check_port srv_check_addr srv_agent_addr srv_agent_port";
 
     /** The content of a server state file without servers. */
-    public static final String EMPTY = "1\n" + COLUMNS + "\n";
+    static final String EMPTY = "1\n" + COLUMNS + "\n";
 
     private ServerStateParser() {}
 
@@ -25,7 +25,7 @@ public final class ServerStateParser {
      *
      * @throws IOException if it is something else, such as the error that a backend doesn't exist
      */
-    public static List<ServerState> parse(String answer) throws IOException {
+    static List<ServerState> parse(String answer) throws IOException {
         List<String> lines = answer.lines().toList();
         if (lines.size() < 2 || !lines.get(1).startsWith("# be_id")) {
             throw new IOException("HAProxy told no server states, but '"

@@ -1,6 +1,6 @@
 /**
- * {@link dev.pharos.haproxy.runtime.RunningHaproxy} applies a changed configuration to a running HAProxy, with commands
- * if they are sufficient, otherwise with a reload, and verifies the result.
+ * {@link RunningHaproxy} applies a changed configuration to a running HAProxy, with commands if they are sufficient,
+ * otherwise with a reload, and verifies the result.
  *
  * <pre>
  *   only servers differ --commands--&gt; accepted and verified? --yes--&gt; done

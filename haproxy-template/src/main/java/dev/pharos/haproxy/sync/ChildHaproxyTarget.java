@@ -1,5 +1,7 @@
 package dev.pharos.haproxy.sync;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.haproxy.files.AtomicFileWriter;
 import dev.pharos.haproxy.runtime.ControlSocket;
 import dev.pharos.haproxy.runtime.ProcessList;
@@ -96,7 +98,7 @@ public final class ChildHaproxyTarget implements SyncTarget {
 
     private void watchProcess(ProcessHandle process) {
         master = Optional.of(process);
-        var unused = process.onExit().thenRun(whenEnded);
+        detach(process.onExit().thenRun(whenEnded));
     }
 
     @Override

@@ -25,12 +25,12 @@ public final class ReloadRateLimiter {
     }
 
     /** Returns how long the next reload has to wait; zero if it is allowed now. */
-    public Duration untilNext(long now) {
+    Duration untilNext(long now) {
         return Duration.ofNanos(Math.max(reloads.nanosUntil(1, now), taken + gapNanos - now));
     }
 
     /** Records a reload. */
-    public void take(long now) {
+    void take(long now) {
         reloads.take(1, now);
         taken = now;
     }

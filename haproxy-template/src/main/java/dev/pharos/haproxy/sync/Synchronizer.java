@@ -13,8 +13,8 @@ import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.registry.RegistrySource;
 import dev.pharos.haproxy.render.Refusals;
 import dev.pharos.haproxy.render.RenderResult;
-import dev.pharos.haproxy.render.TemplateException;
 import dev.pharos.haproxy.render.TemplateRenderer;
+import dev.pharos.haproxy.render.TemplateRenderer.TemplateException;
 import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult;
 import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult.Method;
 import dev.pharos.haproxy.runtime.UpdatePlan;
@@ -337,7 +337,7 @@ public final class Synchronizer {
     }
 
     /** Returns whether a round is useful without news from the registry, such as after a change of a template. */
-    public boolean isOutdated() {
+    boolean isOutdated() {
         return pipeline.renderer().isOutdated()
                 || !state.pinned().equals(pinned)
                 || !source.malformedKeys().equals(malformedKeys);
@@ -347,7 +347,7 @@ public final class Synchronizer {
      * Checks whether the program still matches its configuration, and whether an unavailable port may be free again. If
      * it returns true, the next round repairs the difference.
      */
-    public boolean hasDrifted() {
+    boolean hasDrifted() {
         if (ports.areFreeAgain(System.nanoTime())) {
             pipeline.renderer().setUnavailablePorts(ports.known());
             return true;

@@ -13,6 +13,7 @@ import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.haproxy.TestSnapshots;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.registry.RegistrySnapshot.PlainKey;
+import dev.pharos.haproxy.render.TemplateRenderer.TemplateException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,19 @@
 package dev.pharos.kvstore.activestore;
 
+import dev.pharos.kvstore.alarm.AlarmStore;
+import dev.pharos.kvstore.apply.AppliedStateReader;
 import dev.pharos.kvstore.apply.AppliedStateReader.LoadedState;
+import dev.pharos.kvstore.apply.AppliedStateWriter;
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.apply.ResponseHeaderFactory;
 import dev.pharos.kvstore.apply.SnapshotInstaller;
+import dev.pharos.kvstore.auth.AuthStore;
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.Backend.BackendClosedException;
 import dev.pharos.kvstore.backend.Backend.BackendOptions;
+import dev.pharos.kvstore.backend.RowReader;
+import dev.pharos.kvstore.cluster.ClusterState;
+import dev.pharos.kvstore.cluster.ClusterStateStore;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.ReceivedSnapshotFiles;
 import dev.pharos.kvstore.datadir.SnapshotImport;
@@ -17,9 +24,11 @@ import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.EventHistory;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
+import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.raft.check.Invariant;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.statemachine.StateMachine.AppliedState;
+import dev.pharos.wire.value.Bytes;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -185,8 +194,9 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
     }
 
     /**
-     * Opens a new store from a received snapshot. If the process ends before the store is in place, the next start repeats
-     * the installation; later, it uses the new store. Owned by the apply thread, and by the starting thread before that.
+     * Opens a new store from a received snapshot. If the process ends before the store is in place, the next start
+     * repeats the installation; later, it uses the new store. Owned by the apply thread, and by the starting thread
+     * before that.
      */
     private static final class SnapshotInstallation {
         private final StoreLocation location;
@@ -210,7 +220,8 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
         }
 
         /**
-         * Returns the new store, which isn't visible yet. It has its own lease store with the options of the previous one.
+         * Returns the new store, which isn't visible yet. It has its own lease store with the options of the previous
+         * one.
          */
         OpenStore installFrom(Snapshot snapshot, AppliedState present, OpenStore previous) {
             listener.started(snapshot, present.applied().index());
@@ -279,9 +290,9 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
     }
 
     /**
-     * A store that was replaced. It stays open for a while, because requests may still have a view of it, and then as long
-     * as it is being read, up to a limit. After that it is closed and deleted. If it can't be deleted, the next start does
-     * it. Uses its own thread; thread-safe.
+     * A store that was replaced. It stays open for a while, because requests may still have a view of it, and then as
+     * long as it is being read, up to a limit. After that it is closed and deleted. If it can't be deleted, the next
+     * start does it. Uses its own thread; thread-safe.
      */
     private static final class RetiredStore implements AutoCloseable {
         private static final System.Logger LOG = System.getLogger(RetiredStore.class.getName());
@@ -373,5 +384,76 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
         PUBLISHED,
         /** The database file of the snapshot is deleted. */
         CLEANED_UP
+    }
+
+    /** An opened backend with the state that was read from it. */
+    private record OpenStore(Backend backend, LoadedState state) {
+
+        /** Attaches the keys to their leases while the store reads them. */
+        static OpenStore open(
+                Backend backend, StoreOptions options, LeaseStore leases, ResponseHeaderFactory headerFactory) {
+            try {
+                return read(backend, options, leases, headerFactory);
+            } catch (RuntimeException refused) {
+                backend.close();
+                throw refused;
+            }
+        }
+
+        private static OpenStore read(
+                Backend backend, StoreOptions options, LeaseStore leases, ResponseHeaderFactory headerFactory) {
+            AppliedStateReader reader = new AppliedStateReader(backend);
+            leases.restore(reader.leases());
+            reader.forEachLeaseOwner(leases::assign);
+            MvccStore store = MvccStore.open(backend, options, (key, lease) -> attach(key, lease, leases));
+            AppliedStateWriter writer = new AppliedStateWriter(backend, store);
+            ClusterState cluster = reader.cluster();
+            V2Store v2 = new V2Store(backend, store, cluster);
+            ReplicatedState replicated = new ReplicatedState(
+                    store,
+                    leases,
+                    writer,
+                    new AlarmStore(reader.alarms(), writer),
+                    new ClusterStateStore(cluster, writer, v2::clusterChanged),
+                    new AuthStore(reader.auth(), writer),
+                    v2,
+                    headerFactory);
+            return new OpenStore(backend, new LoadedState(replicated, writer, reader.applied()));
+        }
+
+        /** Backups may contain keys whose lease no longer exists; these keys remain without a lease. */
+        private static void attach(Bytes key, long lease, LeaseStore leases) {
+            if (leases.exists(lease)) {
+                leases.attach(key, lease);
+            }
+        }
+
+        /** Returns the same store with another lease store, which must have the same content. */
+        OpenStore withLeases(LeaseStore leases) {
+            ReplicatedState replicated = state.state();
+            ReplicatedState withLeases = new ReplicatedState(
+                    replicated.store(),
+                    leases,
+                    replicated.persistence(),
+                    replicated.alarms(),
+                    replicated.cluster(),
+                    replicated.auth(),
+                    replicated.v2(),
+                    replicated.headerFactory());
+            return new OpenStore(backend, new LoadedState(withLeases, state.writer(), state.applied()));
+        }
+
+        /** Throws an exception if the rows can't be read in the way that opening the store requires. */
+        static void check(RowReader rowReader) {
+            AppliedStateReader reader = new AppliedStateReader(rowReader);
+            reader.leases();
+            reader.alarms();
+            reader.cluster();
+            reader.auth();
+        }
+
+        MvccStore store() {
+            return state.state().store();
+        }
     }
 }

@@ -1,7 +1,6 @@
 /**
- * The state of a member as a whole: {@link dev.pharos.kvstore.activestore.ActiveStore} holds the store in use and
- * replaces it when a snapshot from another member is installed. {@link dev.pharos.kvstore.activestore.MemberSnapshot}
- * is a snapshot of the state for another member.
+ * The state of a member as a whole: {@link ActiveStore} holds the store in use and replaces it when a snapshot from
+ * another member is installed. {@link MemberSnapshot} is a snapshot of the state for another member.
  *
  * <pre>
  *   kv          open: entries are applied to it, and readers read it

@@ -4,7 +4,7 @@
  * <p>{@code apply} raises and clears alarms by log entries, and rejects requests while one is active. The services and
  * health checks report them.
  *
- * <p>Threads: the apply thread changes {@link dev.pharos.kvstore.alarm.AlarmStore}; any thread reads.
+ * <p>Threads: the apply thread changes {@link AlarmStore}; any thread reads.
  */
 @NullMarked
 package dev.pharos.kvstore.alarm;

@@ -86,9 +86,7 @@ public final class AppliedResult {
         return error != null;
     }
 
-    /**
-     * Completes when background work of the command is done, for example the physical removal of compacted records.
-     */
+    /** Completes when background work of the command is done, for example the physical removal of compacted records. */
     public CompletionStage<?> backgroundWork() {
         return backgroundWork;
     }

@@ -15,7 +15,7 @@ import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.DowngradeTarget;
 import dev.pharos.kvstore.cluster.MemberJson;
-import dev.pharos.kvstore.lease.StoredLease;
+import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import dev.pharos.raft.codec.MembershipCodec;
 import dev.pharos.raft.codec.ProtoReader;
 import dev.pharos.raft.model.EntryId;

@@ -13,7 +13,7 @@ import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterStateStore.ClusterPersistence;
 import dev.pharos.kvstore.cluster.DowngradeTarget;
 import dev.pharos.kvstore.cluster.MemberJson;
-import dev.pharos.kvstore.lease.StoredLease;
+import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.raft.codec.MembershipCodec;
 import dev.pharos.raft.codec.ProtoWriter;

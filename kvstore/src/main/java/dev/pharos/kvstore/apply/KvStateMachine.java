@@ -275,7 +275,8 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     }
 
     /**
-     * Receives the start of a term on this member: all entries of earlier terms are applied. Called on the apply thread.
+     * Receives the start of a term on this member: all entries of earlier terms are applied. Called on the apply
+     * thread.
      */
     public interface TermListener {
         void termStarted(long term);

@@ -3,7 +3,7 @@ package dev.pharos.kvstore.apply;
 import dev.pharos.kvstore.apply.CommandExecutor.CommandContext;
 import dev.pharos.kvstore.apply.ReplicatedState.LeasePersistence;
 import dev.pharos.kvstore.lease.LeaseStore;
-import dev.pharos.kvstore.lease.StoredLease;
+import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseCheckpoint;

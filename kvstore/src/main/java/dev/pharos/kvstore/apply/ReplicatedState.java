@@ -4,7 +4,7 @@ import dev.pharos.kvstore.alarm.AlarmStore;
 import dev.pharos.kvstore.auth.AuthStore;
 import dev.pharos.kvstore.cluster.ClusterStateStore;
 import dev.pharos.kvstore.lease.LeaseStore;
-import dev.pharos.kvstore.lease.StoredLease;
+import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.v2store.V2Store;
 

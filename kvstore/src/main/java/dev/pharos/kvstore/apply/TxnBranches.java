@@ -91,8 +91,6 @@ record TxnBranches(boolean succeeded, List<TxnBranches> nested) {
 
     /** Evaluates one compare of a transaction against one key. */
     private static final class CompareEvaluator {
-        private CompareEvaluator() {}
-
         static boolean holds(Compare compare, EncodedKeyValue pair) {
             return switch (compare.getTarget()) {
                 case VERSION -> result(compare, Long.compare(pair.version(), compare.getVersion()));
@@ -105,7 +103,8 @@ record TxnBranches(boolean succeeded, List<TxnBranches> nested) {
         }
 
         /**
-         * An absent key has no value, so every compare of its value fails, also {@code NOT_EQUAL}. All its numbers are 0.
+         * An absent key has no value, so every compare of its value fails, also {@code NOT_EQUAL}. All its numbers are
+         * 0.
          */
         static boolean holdsForAbsent(Compare compare) {
             return compare.getTarget() != CompareTarget.VALUE && holds(compare, EncodedKeyValue.tombstone(Bytes.EMPTY));

@@ -1,8 +1,8 @@
 /**
- * Users, roles and their permissions: the replicated {@link dev.pharos.kvstore.auth.AuthStore}, and the {@link
- * dev.pharos.kvstore.auth.Authorizer} that checks requests against it.
+ * Users, roles and their permissions: the replicated {@link AuthStore}, and the {@link Authorizer} that checks requests
+ * against it.
  *
- * <p>Tokens and certificates are the business of the server, which passes a {@link dev.pharos.kvstore.auth.Caller}.
+ * <p>Tokens and certificates are the business of the server, which passes a {@link Caller}.
  *
  * <p>Threads: the apply thread changes the store. Any thread reads its immutable states.
  */

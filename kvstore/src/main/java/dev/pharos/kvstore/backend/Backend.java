@@ -245,11 +245,12 @@ public final class Backend implements RowReader, AutoCloseable {
     /**
      * The memory and the number of files that the backend may use.
      *
-     * @param memtableBytes the maximum size of rows that aren't on disk yet; above it, they are written in the background
+     * @param memtableBytes the maximum size of rows that aren't on disk yet; above it, they are written in the
+     *     background
      * @param blockCacheBytes the cache for blocks of files; it also covers the memtables
      * @param backgroundJobs the number of threads that flush and merge files
-     * @param maxOpenFiles the approximate limit of open files, above which they are closed and reopened when read; -1 for
-     *     no limit
+     * @param maxOpenFiles the approximate limit of open files, above which they are closed and reopened when read;
+     *     -1 for no limit
      */
     public record BackendOptions(long memtableBytes, long blockCacheBytes, int backgroundJobs, int maxOpenFiles) {
         private static final int NO_LIMIT = -1;

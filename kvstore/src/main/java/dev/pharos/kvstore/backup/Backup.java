@@ -15,10 +15,10 @@ import dev.pharos.kvstore.bbolt.InMemoryBucket;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.Event.SubRevision;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
-import dev.pharos.kvstore.mvcc.record.MetaRow;
-import dev.pharos.kvstore.mvcc.record.RecordHeader;
+import dev.pharos.kvstore.mvcc.HistoryRow;
+import dev.pharos.kvstore.mvcc.KeyBucketRow;
+import dev.pharos.kvstore.mvcc.MetaRow;
+import dev.pharos.kvstore.mvcc.RecordHeader;
 import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.raft.codec.MembershipCodec;
 import dev.pharos.raft.codec.ProtoReader;
@@ -250,8 +250,6 @@ public final class Backup implements AutoCloseable {
         private static final String MEMBERSHIP = "membership";
         private static final String CLUSTER_VERSION = "clusterVersion";
         private static final long NEVER = -1;
-
-        private MetaBucket() {}
 
         static BucketRows of(RowReader rowReader) {
             Map<String, byte[]> content = new HashMap<>();

@@ -1,6 +1,5 @@
 /**
- * {@link dev.pharos.kvstore.backup.Backup}: a snapshot of the whole store in etcd's database format, for etcd's tools
- * and servers.
+ * {@link Backup}: a snapshot of the whole store in etcd's database format, for etcd's tools and servers.
  *
  * <p>Threads: a backup belongs to the thread that created it. The store stays usable in the meantime.
  */

@@ -183,7 +183,8 @@ public final class BoltDatabase implements AutoCloseable {
     }
 
     /**
-     * The location of a bucket's root page: a page number, or a position inside the root bucket if {@code rootPage} is 0.
+     * The location of a bucket's root page: a page number, or a position inside the root bucket if {@code rootPage} is
+     * 0.
      */
     record BucketLocation(long rootPage, long inlineStart, int inlineBytes) {
         /** Reads the location from the current entry of a cursor over the root bucket. */

@@ -3,11 +3,14 @@ package dev.pharos.kvstore.bbolt;
 import dev.pharos.kvstore.bbolt.Page.ElementKind;
 import dev.pharos.kvstore.bbolt.Page.PageFormat;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
@@ -128,7 +131,9 @@ public final class BoltDatabaseWriter {
         writer.flush();
     }
 
-    /** A bucket's B+tree with assigned pages: they are consecutive from {@code firstPage} on, leaves first, root last. */
+    /**
+     * A bucket's B+tree with assigned pages: they are consecutive from {@code firstPage} on, leaves first, root last.
+     */
     private record PlannedTree(BucketRows source, ElementKind kind, TreeLayout layout, long firstPage) {
         long rootPage(int pageSize) {
             TreeLevel top = layout.levels().get(layout.levels().size() - 1);
@@ -186,7 +191,8 @@ public final class BoltDatabaseWriter {
         }
 
         /**
-         * Returns whether the tree is a single leaf that is small enough to be stored inside the root bucket, as in etcd.
+         * Returns whether the tree is a single leaf that is small enough to be stored inside the root bucket, as in
+         * etcd.
          */
         boolean fitsInline(int pageSize) {
             return levels.size() == 1 && leaves().shapes().get(0).bytes() <= pageSize / 4;
@@ -202,11 +208,10 @@ public final class BoltDatabaseWriter {
     }
 
     /**
-     * Encodes the value of a bucket in the root bucket (bbolt: InBucket). The sequence is 0, because etcd doesn't use it.
+     * Encodes the value of a bucket in the root bucket (bbolt: InBucket). The sequence is 0, because etcd doesn't use
+     * it.
      */
     private static final class BucketHeader {
-        private BucketHeader() {}
-
         /** Returns the header of a bucket that has its own pages. */
         static byte[] paged(long rootPage) {
             return ByteBuffer.allocate(PageFormat.BUCKET_BYTES)
@@ -383,9 +388,9 @@ public final class BoltDatabaseWriter {
     }
 
     /**
-     * Distributes rows to leaf pages. Small rows fill single pages. Rows of about the size of a page would leave much of it
-     * empty, so a leaf that is less than seven eighths full is extended by further pages. Their number is limited, because
-     * a leaf with several rows is kept in memory while it is written.
+     * Distributes rows to leaf pages. Small rows fill single pages. Rows of about the size of a page would leave much
+     * of it empty, so a leaf that is less than seven eighths full is extended by further pages. Their number is
+     * limited, because a leaf with several rows is kept in memory while it is written.
      */
     private static final class LeafLayout {
         static final int MAX_PAGES = 16;
@@ -465,6 +470,148 @@ public final class BoltDatabaseWriter {
                 pages += shape.pages(pageSize);
             }
             return pages;
+        }
+    }
+
+    /** Writes pages to a stream through a buffer. Numbers are little-endian. */
+    private static final class PageWriter {
+        private static final int BUFFER_BYTES = 1 << 17;
+
+        private final OutputStream out;
+        private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        private long flushed;
+
+        PageWriter(OutputStream out) {
+            this.out = out;
+        }
+
+        long position() {
+            return flushed + buffer.position();
+        }
+
+        /** Writes the header of a page with {@code pages - 1} overflow pages. */
+        void putHeader(long id, int kind, int count, long pages) {
+            ensureRoom(PageFormat.HEADER_BYTES)
+                    .putLong(id)
+                    .putShort((short) kind)
+                    .putShort((short) count);
+            buffer.putInt((int) (pages - 1));
+        }
+
+        void putLeafElement(ElementKind kind, int position, Row row) {
+            ensureRoom(PageFormat.ELEMENT_BYTES).putInt(kind.flags()).putInt(position);
+            buffer.putInt(row.key().length).putInt(row.value().length);
+        }
+
+        void putBranchElement(int position, int keyBytes, long child) {
+            ensureRoom(PageFormat.ELEMENT_BYTES)
+                    .putInt(position)
+                    .putInt(keyBytes)
+                    .putLong(child);
+        }
+
+        void putBytes(byte[] bytes) {
+            if (bytes.length <= buffer.capacity() / 2) {
+                ensureRoom(bytes.length).put(bytes);
+                return;
+            }
+            writeBuffer();
+            write(bytes, bytes.length);
+        }
+
+        /** Writes zeros until the position is a multiple of the page size. */
+        void padPage(int pageSize) {
+            long missing = PageFormat.pagesFor(position(), pageSize) * pageSize - position();
+            while (missing > 0) {
+                int zeros = (int) Math.min(missing, ensureRoom(1).remaining());
+                int end = buffer.position() + zeros;
+                Arrays.fill(buffer.array(), buffer.position(), end, (byte) 0);
+                buffer.position(end);
+                missing -= zeros;
+            }
+        }
+
+        void flush() {
+            writeBuffer();
+            try {
+                out.flush();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        private ByteBuffer ensureRoom(int bytes) {
+            if (buffer.remaining() < bytes) {
+                writeBuffer();
+            }
+            return buffer;
+        }
+
+        private void writeBuffer() {
+            int length = buffer.position();
+            buffer.clear();
+            write(buffer.array(), length);
+        }
+
+        private void write(byte[] bytes, int length) {
+            try {
+                out.write(bytes, 0, length);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            flushed += length;
+        }
+    }
+
+    /**
+     * Reads the rows of a bucket in the second pass, one leaf at a time, and checks that they haven't changed since the
+     * first pass.
+     */
+    private static final class LeafRows implements AutoCloseable {
+        private final String bucket;
+        private final CheckedRows rows;
+
+        LeafRows(BucketRows source) {
+            this.bucket = source.name();
+            this.rows = new CheckedRows(source);
+        }
+
+        List<Row> next(PlannedPage leaf) {
+            List<Row> page = new ArrayList<>(leaf.count());
+            long bytes = PageFormat.HEADER_BYTES;
+            while (page.size() < leaf.count()) {
+                if (!rows.next()) {
+                    throw changed("rows are missing");
+                }
+                Row row = rows.row();
+                bytes += row.sizeInLeaf();
+                if (bytes > leaf.bytes()) {
+                    throw changed("rows have become larger");
+                }
+                page.add(row);
+            }
+            if (bytes < leaf.bytes()) {
+                throw changed("rows have become smaller");
+            }
+            if (!page.isEmpty() && !Arrays.equals(page.get(0).key(), leaf.firstKey())) {
+                throw changed("keys differ");
+            }
+            return page;
+        }
+
+        void expectEnd() {
+            if (rows.next()) {
+                throw changed("there are new rows");
+            }
+        }
+
+        private IllegalStateException changed(String how) {
+            return new IllegalStateException("bucket " + bucket + " changed while it was being written: " + how);
+        }
+
+        @Override
+        public void close() {
+            rows.close();
         }
     }
 }

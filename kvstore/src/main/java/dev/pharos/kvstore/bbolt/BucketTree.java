@@ -46,8 +46,8 @@ record BucketTree(TreePath path, TreePath.PagePosition root) {
     }
 
     /**
-     * The allowed keys of a page according to the branches above it: at least {@code low} and less than {@code high}; null
-     * means no limit. The ranges of neighbours don't overlap, so a page with keys can't be reached twice.
+     * The allowed keys of a page according to the branches above it: at least {@code low} and less than {@code high};
+     * null means no limit. The ranges of neighbours don't overlap, so a page with keys can't be reached twice.
      */
     static final class KeyBounds {
         static final KeyBounds NONE = new KeyBounds(null, null);

@@ -181,8 +181,8 @@ final class Page {
         static final int MAX_KEY_BYTES = 32_768;
 
         /**
-         * Our own limit; the format allows 2 GiB. It prevents a damaged size from using all memory, and is far above the
-         * size of any request.
+         * Our own limit; the format allows 2 GiB. It prevents a damaged size from using all memory, and is far above
+         * the size of any request.
          */
         static final int MAX_VALUE_BYTES = 256 << 20;
 

@@ -26,7 +26,7 @@ public final class SnapshotFileDigest {
     private SnapshotFileDigest() {}
 
     /** Returns the exact size of what {@link #write} writes. */
-    public static long sizeBytes(BoltDatabaseWriter database) {
+    static long sizeBytes(BoltDatabaseWriter database) {
         return database.sizeBytes() + DIGEST_BYTES;
     }
 

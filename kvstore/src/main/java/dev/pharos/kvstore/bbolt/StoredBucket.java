@@ -37,7 +37,7 @@ public final class StoredBucket implements BucketRows {
     }
 
     /** Returns the value of a key. Only checks the pages on the path to it. */
-    public Optional<byte[]> get(byte[] key) {
+    Optional<byte[]> get(byte[] key) {
         return tree(LOOKUP_BUFFER_BYTES).get(key);
     }
 

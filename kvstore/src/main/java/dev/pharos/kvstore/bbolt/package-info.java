@@ -1,8 +1,7 @@
 /**
  * Reading and writing of etcd's database file (bbolt), a B+tree of pages. It is the format of backups, of the
- * Maintenance Snapshot stream and of snapshots between members. The entry points are {@link
- * dev.pharos.kvstore.bbolt.BoltDatabaseWriter} and {@link dev.pharos.kvstore.bbolt.BoltDatabase}; both use {@link
- * dev.pharos.kvstore.bbolt.BucketRows}.
+ * Maintenance Snapshot stream and of snapshots between members. The entry points are {@link BoltDatabaseWriter} and
+ * {@link BoltDatabase}; both use {@link BucketRows}.
  *
  * <p>It knows buckets and rows, but not their meaning. The layout of the files that it writes:
  *

@@ -5,8 +5,8 @@
  * <p>{@code apply} changes the state by log entries; the services and the HTTP API read it. The Raft library decides
  * which members vote; both change with the same entries.
  *
- * <p>Threads: the apply thread changes {@link dev.pharos.kvstore.cluster.ClusterStateStore}. The state that it
- * publishes is immutable and thread-safe.
+ * <p>Threads: the apply thread changes {@link ClusterStateStore}. The state that it publishes is immutable and
+ * thread-safe.
  */
 @NullMarked
 package dev.pharos.kvstore.cluster;

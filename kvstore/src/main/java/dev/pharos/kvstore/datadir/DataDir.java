@@ -391,8 +391,9 @@ public final class DataDir {
         private static final int MAX_NAMES = 5;
 
         /**
-         * Files of the file system and of scripts that start a server: logs, process ids, options. Generated certificates
-         * ({@code fixtures}) are written before the member, and former members are kept as {@code member.SUFFIX}.
+         * Files of the file system and of scripts that start a server: logs, process ids, options. Generated
+         * certificates ({@code fixtures}) are written before the member, and former members are kept as
+         * {@code member.SUFFIX}.
          */
         private static final Pattern HARMLESS = Pattern.compile(
                 "\\..*|member\\..*|lost\\+found|fixtures|stdout|stderr|(.*\\.)?(log|out|err|pid|conf|ya?ml|json|env)");
@@ -427,8 +428,8 @@ public final class DataDir {
     }
 
     /**
-     * Warns if other users can enter a directory. The permissions aren't changed, because they may be intentional, and the
-     * directories with the data are closed to others anyway.
+     * Warns if other users can enter a directory. The permissions aren't changed, because they may be intentional, and
+     * the directories with the data are closed to others anyway.
      */
     static final class DirectoryPermissionCheck {
         private static final System.Logger LOG = System.getLogger(DirectoryPermissionCheck.class.getName());
@@ -472,7 +473,8 @@ public final class DataDir {
                     if (taken.getCause() != null) {
                         throw new UnusableDataDirException(String.valueOf(taken.getMessage()), taken);
                     }
-                    if (System.nanoTime() - deadline >= 0 || Thread.currentThread().isInterrupted()) {
+                    if (System.nanoTime() - deadline >= 0
+                            || Thread.currentThread().isInterrupted()) {
                         throw new UnusableDataDirException(
                                 taken.getMessage()
                                         + ": two members can't share a data directory; stop the other one or choose"
@@ -498,7 +500,8 @@ public final class DataDir {
                 String reason =
                         failed.getCause() instanceof FileSystemException cause ? reason(cause) : failed.getMessage();
                 throw new UnusableDataDirException(
-                        "the directory " + folder + " can't be created: " + reason + "; choose another --data-dir", failed);
+                        "the directory " + folder + " can't be created: " + reason + "; choose another --data-dir",
+                        failed);
             }
         }
 
@@ -515,9 +518,9 @@ public final class DataDir {
     }
 
     /**
-     * Converts a restored backup into the data directory of a member. The log and its snapshot are kept. The database is
-     * imported into a store with a temporary name, which is then renamed, and only after that the database is moved aside.
-     * After an interruption at any point, the next start continues.
+     * Converts a restored backup into the data directory of a member. The log and its snapshot are kept. The database
+     * is imported into a store with a temporary name, which is then renamed, and only after that the database is moved
+     * aside. After an interruption at any point, the next start continues.
      */
     static final class RestoredBackupImport {
         private static final System.Logger LOG = System.getLogger(RestoredBackupImport.class.getName());
@@ -534,7 +537,8 @@ public final class DataDir {
         private final BackendOptions options;
         private final Consumer<Step> progress;
 
-        RestoredBackupImport(DataDir dir, RestoredFromBackup restored, BackendOptions options, Consumer<Step> progress) {
+        RestoredBackupImport(
+                DataDir dir, RestoredFromBackup restored, BackendOptions options, Consumer<Step> progress) {
             this.dir = dir;
             this.restored = restored;
             this.options = options;
@@ -544,8 +548,8 @@ public final class DataDir {
         /**
          * Imports the backup. The caller must have locked the directory.
          *
-         * @throws UnusableDataDirException if the database is damaged or can't be read or written; the backup is unchanged
-         *     then
+         * @throws UnusableDataDirException if the database is damaged or can't be read or written; the backup is
+         *     unchanged then
          */
         public static void run(DataDir dir, RestoredFromBackup restored, BackendOptions options) {
             new RestoredBackupImport(dir, restored, options, step -> {}).run();
@@ -568,14 +572,20 @@ public final class DataDir {
             } catch (UncheckedIOException failed) {
                 throw failure(failed);
             }
-            LOG.log(System.Logger.Level.INFO, "the backup is taken in; {0} is not needed any more", dir.importedDatabase());
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "the backup is taken in; {0} is not needed any more",
+                    dir.importedDatabase());
         }
 
         private void importDatabase() {
             DurableDirectories.remove(dir.unfinishedStore());
             try {
                 new EtcdDatabaseImporter(dir.database(), dir.unfinishedStore(), options).run(restored);
-            } catch (BoltDatabaseException | BackendException | IllegalArgumentException | UncheckedIOException damage) {
+            } catch (BoltDatabaseException
+                    | BackendException
+                    | IllegalArgumentException
+                    | UncheckedIOException damage) {
                 DurableDirectories.remove(dir.unfinishedStore());
                 throw failure(damage);
             }

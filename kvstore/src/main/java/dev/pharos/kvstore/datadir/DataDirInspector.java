@@ -32,9 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Finds out what a data directory contains. Only reads.
- */
+/** Finds out what a data directory contains. Only reads. */
 final class DataDirInspector {
     private static final byte[] APPLIED_INDEX = "consistent_index".getBytes(UTF_8);
 
@@ -171,17 +169,16 @@ final class DataDirInspector {
     }
 
     /**
-     * Reads the members of a restored data directory from its log. The database of etcd 3.4 doesn't contain them after a
-     * restore; later releases store them in both places.
+     * Reads the members of a restored data directory from its log. The database of etcd 3.4 doesn't contain them after
+     * a restore; later releases store them in both places.
      */
     private static final class RestoredMembershipReader {
-        private RestoredMembershipReader() {}
-
         static DataDirContent read(DataDir dir, FirstSegmentSummary log, SnapshotStore snapshots) {
             Optional<Snapshot> snapshot = snapshots.load(log.snapshotAt());
             if (snapshot.isEmpty()) {
                 return new Broken("the log in " + dir.log() + " starts with the snapshot at " + log.snapshotAt()
-                        + ", which is missing in " + dir.snapshots() + "; restore the backup again into a new directory");
+                        + ", which is missing in " + dir.snapshots()
+                        + "; restore the backup again into a new directory");
             }
             List<ClusterMember> members = new ArrayList<>();
             for (Entry entry : log.changes()) {
@@ -189,8 +186,8 @@ final class DataDirInspector {
                     MembershipChange change = MembershipChangeCodec.decode(entry);
                     members.add(MemberJson.read(new String(change.context().array(), UTF_8)));
                 } catch (MalformedRecordException | IllegalArgumentException malformed) {
-                    return new Broken("entry " + entry.id() + " of the log in " + dir.log() + " contains no valid member: "
-                            + malformed.getMessage());
+                    return new Broken("entry " + entry.id() + " of the log in " + dir.log()
+                            + " contains no valid member: " + malformed.getMessage());
                 }
             }
             var membership = snapshot.get().membership();

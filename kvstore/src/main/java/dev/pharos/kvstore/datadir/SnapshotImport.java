@@ -26,9 +26,7 @@ public final class SnapshotImport {
     private final BackendOptions options;
     private final Consumer<Step> progress;
 
-    /**
-     * @param options the options of the active store; the new one is filled with less memory, because both are open
-     */
+    /** @param options the options of the active store; the new one is filled with less memory, because both are open */
     public SnapshotImport(DataDir dir, BackendOptions options, Consumer<Step> progress) {
         this.dir = dir;
         this.options = new BackendOptions(

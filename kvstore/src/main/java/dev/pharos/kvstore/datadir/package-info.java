@@ -1,8 +1,8 @@
 /**
- * The data directory of a member: {@link dev.pharos.kvstore.datadir.DataDir} knows its paths, locks it and finds out
- * what it contains. {@link dev.pharos.kvstore.datadir.DataDir.RestoredBackupImport} converts a backup that was restored with
- * etcd's tools. {@link dev.pharos.kvstore.datadir.ReceivedSnapshotFile} receives the database of a snapshot from
- * another member, and {@link dev.pharos.kvstore.datadir.SnapshotImport} creates a store from it.
+ * The data directory of a member: {@link DataDir} knows its paths, locks it and finds out what it contains.
+ * {@link DataDir.RestoredBackupImport} converts a backup that was restored with etcd's tools.
+ * {@link ReceivedSnapshotFile} receives the database of a snapshot from another member, and {@link SnapshotImport}
+ * creates a store from it.
  *
  * <pre>
  *   DATA-DIR/member/lock           lock of the running member

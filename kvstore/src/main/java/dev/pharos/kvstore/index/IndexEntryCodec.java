@@ -131,8 +131,8 @@ final class IndexEntryCodec {
     }
 
     /**
-     * A reusable buffer with the encoding of the entry that is being added to a leaf. Owned by the thread of its editor or
-     * loader.
+     * A reusable buffer with the encoding of the entry that is being added to a leaf. Owned by the thread of its editor
+     * or loader.
      */
     static final class EncodedIndexEntry {
         private final IndexEntryCodec entryCodec = new IndexEntryCodec();

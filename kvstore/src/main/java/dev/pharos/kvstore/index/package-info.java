@@ -18,9 +18,8 @@
  * <p>Two neighbours with the same parent are merged if they fill less than three quarters of a node. So on average,
  * nodes are at least three eighths full, whatever was deleted.
  *
- * <p>Threads: a {@link dev.pharos.kvstore.index.KeyIndex} is thread-safe. An {@link
- * dev.pharos.kvstore.index.IndexEditor}, {@link dev.pharos.kvstore.index.IndexLoader} or {@link
- * dev.pharos.kvstore.index.IndexCursor} belongs to a single thread.
+ * <p>Threads: a {@link KeyIndex} is thread-safe. An {@link IndexEditor}, {@link IndexLoader} or {@link IndexCursor}
+ * belongs to a single thread.
  */
 @NullMarked
 package dev.pharos.kvstore.index;

@@ -154,8 +154,8 @@ final class ExpiryTimerWheel {
     }
 
     /**
-     * A fixed number of doubly linked lists; each slot is in at most one of them. All operations take constant time, except
-     * growing.
+     * A fixed number of doubly linked lists; each slot is in at most one of them. All operations take constant time,
+     * except growing.
      *
      * <p>Guarded by the lock of {@link LeaseStore}.
      */

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.lease;
 
+import dev.pharos.kvstore.lease.LeaseStore.RemainingTtl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.lease;
 
+import dev.pharos.kvstore.lease.LeaseStore.RemainingTtl;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -210,8 +210,8 @@ public final class LeaseReaper {
     }
 
     /**
-     * Periodically checks all leases and proposes checkpoints for those that are due. It proposes one entry at a time and
-     * continues when that entry is applied. After a failure, the leases are due again in the next round.
+     * Periodically checks all leases and proposes checkpoints for those that are due. It proposes one entry at a time
+     * and continues when that entry is applied. After a failure, the leases are due again in the next round.
      *
      * <p>Owned by the reaper's thread.
      */
@@ -275,8 +275,8 @@ public final class LeaseReaper {
             } catch (RuntimeException refused) {
                 proposed = CompletableFuture.failedFuture(refused);
             }
-            proposed.whenComplete(
-                    (done, failure) -> continueFrom(failure == null ? part.nextPosition() : LeaseStore.DueCheckpoints.END));
+            proposed.whenComplete((done, failure) ->
+                    continueFrom(failure == null ? part.nextPosition() : LeaseStore.DueCheckpoints.END));
         }
 
         /** Called on any thread. */
@@ -290,8 +290,8 @@ public final class LeaseReaper {
     }
 
     /**
-     * Exponential backoff for revokes while an alarm rejects them, so that the log doesn't fill up with entries that have
-     * no effect. Owned by the reaper's thread.
+     * Exponential backoff for revokes while an alarm rejects them, so that the log doesn't fill up with entries that
+     * have no effect. Owned by the reaper's thread.
      */
     static final class RevokeBackoff {
         static final Duration INITIAL_DELAY = Duration.ofMillis(500);
@@ -328,7 +328,8 @@ public final class LeaseReaper {
         }
 
         /**
-         * Returns whether the last revokes were rejected. One revoke is then enough to test whether the alarm is cleared.
+         * Returns whether the last revokes were rejected. One revoke is then enough to test whether the alarm is
+         * cleared.
          */
         boolean isActive() {
             return isActive;

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.lease;
 
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseRenewalResult;
+import dev.pharos.kvstore.lease.LeaseStore.RemainingTtl;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
 import java.util.List;

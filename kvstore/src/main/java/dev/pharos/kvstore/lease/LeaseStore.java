@@ -526,8 +526,8 @@ public final class LeaseStore {
     /**
      * The renewals that wait until their expired lease is revoked; at most one future for each lease.
      *
-     * <p>Guarded by the lock of {@link LeaseStore}. The returned {@link Runnable}s complete futures, so they run outside
-     * the lock.
+     * <p>Guarded by the lock of {@link LeaseStore}. The returned {@link Runnable}s complete futures, so they run
+     * outside the lock.
      */
     private static final class RevokeWaiters {
         private final Map<Long, CompletableFuture<Void>> waiting = new HashMap<>();
@@ -592,4 +592,19 @@ public final class LeaseStore {
          */
         record Checkpointed(long term) implements LeaseRenewalResult {}
     }
+
+    /**
+     * A lease as it is stored on disk.
+     *
+     * @param ttlSeconds the granted TTL, at least the minimum of the cluster
+     * @param remainingSeconds the remaining TTL at the last checkpoint; 0 if there was none since the last renewal
+     */
+    public record StoredLease(long id, long ttlSeconds, long remainingSeconds) {}
+
+    /**
+     * The remaining TTL of one lease in a checkpoint.
+     *
+     * @param seconds with which a new leader starts the lease; 0 for the full granted TTL
+     */
+    public record RemainingTtl(long id, long seconds) {}
 }

@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.lease;
 
 import dev.pharos.kvstore.lease.LeaseStore.LeaseCount;
+import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import dev.pharos.wire.internal.Tenant;
 import java.util.ArrayList;
 import java.util.Arrays;

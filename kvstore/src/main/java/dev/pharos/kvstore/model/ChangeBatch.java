@@ -10,7 +10,8 @@ import java.util.List;
  */
 public record ChangeBatch(long revision, List<Event> events) {
     /**
-     * Receives the changes of the store, after readers can see them and the clients that made them have their responses.
+     * Receives the changes of the store, after readers can see them and the clients that made them have their
+     * responses.
      */
     public interface ChangeBatchListener {
         /** Called on the apply thread, in order. Must not block. */

@@ -25,7 +25,7 @@ public final class EncodedKeyValue {
 
     /** Create revision, mod revision and version of a key, and the lease that it is attached to (0 for none). */
     public record Metadata(long createRevision, long modRevision, long version, long lease) {
-        public static final Metadata TOMBSTONE = new Metadata(0, 0, 0, 0);
+        static final Metadata TOMBSTONE = new Metadata(0, 0, 0, 0);
     }
 
     public static EncodedKeyValue of(Bytes key, Bytes value, Metadata metadata) {

@@ -8,10 +8,9 @@ import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backend.RowBatch;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.model.Event.SubRevision;
+import dev.pharos.kvstore.mvcc.MvccStore.CompactionListener;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
-import dev.pharos.kvstore.mvcc.record.MetaRow;
 import dev.pharos.raft.check.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -272,10 +271,10 @@ final class Compactor implements AutoCloseable {
     }
 
     /**
-     * Removes the records that one compaction makes obsolete. It only reads the changes since the previous compaction: a
-     * put is removed when the record that superseded it is found, and a tombstone when it is found itself, unless it is at
-     * the compact revision; then the next compaction removes it. So there is exactly one reason to remove each record, and
-     * its size is counted once. Owned by the compactor's thread.
+     * Removes the records that one compaction makes obsolete. It only reads the changes since the previous compaction:
+     * a put is removed when the record that superseded it is found, and a tombstone when it is found itself, unless it
+     * is at the compact revision; then the next compaction removes it. So there is exactly one reason to remove each
+     * record, and its size is counted once. Owned by the compactor's thread.
      */
     private static final class CompactionPass {
         /** Keys found dead in one step, where they are long. */
@@ -293,7 +292,10 @@ final class Compactor implements AutoCloseable {
 
         /** @param finishedRevision the revision of the previous compaction, whose own tombstones are still there */
         CompactionPass(
-                Backend backend, Compactor.CompactorContext compactorContext, long finishedRevision, long compactRevision) {
+                Backend backend,
+                Compactor.CompactorContext compactorContext,
+                long finishedRevision,
+                long compactRevision) {
             this.backend = backend;
             this.compactorContext = compactorContext;
             this.compactRevision = compactRevision;

@@ -9,8 +9,6 @@ import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.KeyValueHasher.RecordSource;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
 import java.util.function.Predicate;
@@ -56,8 +54,8 @@ public final class DatabaseFileHash {
     }
 
     /**
-     * The records of an etcd database file. The previous record of each key isn't stored there, so every visit starts at
-     * the first record and builds an index of the keys.
+     * The records of an etcd database file. The previous record of each key isn't stored there, so every visit starts
+     * at the first record and builds an index of the keys.
      *
      * <p>A restore that raised the revision leaves a row without content. etcd treats it as the record of an empty key.
      */
@@ -112,7 +110,9 @@ public final class DatabaseFileHash {
                 IndexEntry before = keys.get(key);
                 long version = kind == Kind.PUT ? 1 : 0;
                 keys.put(new IndexEntry(key, subRevision.revision(), subRevision.sub(), 0, version, 0));
-                return before == null ? SubRevision.NONE : new SubRevision(before.modifiedRevision(), before.modifiedSub());
+                return before == null
+                        ? SubRevision.NONE
+                        : new SubRevision(before.modifiedRevision(), before.modifiedSub());
             }
 
             boolean anyKeyLives() {

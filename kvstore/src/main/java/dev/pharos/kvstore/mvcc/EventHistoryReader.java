@@ -8,8 +8,6 @@ import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.EventHistory.Page;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.mvcc.record.EventList;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.wire.error.EtcdError;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -9,7 +9,7 @@ import dev.pharos.wire.value.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /** The index that a reader uses: a published one, or the one being edited. */
-public interface KeyLookup {
+interface KeyLookup {
     @Nullable
     IndexEntry get(Bytes key);
 

@@ -4,7 +4,6 @@ import dev.pharos.kvstore.backend.BackendCursor;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event.SubRevision;
-import dev.pharos.kvstore.mvcc.record.CurrentRow;
 import dev.pharos.wire.value.Bytes;
 import org.jspecify.annotations.Nullable;
 

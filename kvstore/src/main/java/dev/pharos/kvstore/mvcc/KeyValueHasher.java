@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -107,8 +105,8 @@ final class KeyValueHasher {
     }
 
     /**
-     * A compact set of sub-revisions, of which there may be millions. Most are the first change of their revision, so their
-     * revision numbers are kept in an array. Add all elements before the first {@link #contains}.
+     * A compact set of sub-revisions, of which there may be millions. Most are the first change of their revision, so
+     * their revision numbers are kept in an array. Add all elements before the first {@link #contains}.
      */
     private static final class SubRevisionSet {
         private long[] firstChanges = new long[256];

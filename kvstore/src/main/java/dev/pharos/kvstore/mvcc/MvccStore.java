@@ -17,9 +17,6 @@ import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.EventHistory;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.mvcc.record.CurrentRow;
-import dev.pharos.kvstore.mvcc.record.KeyValueMetadata;
-import dev.pharos.kvstore.mvcc.record.MetaRow;
 import dev.pharos.raft.check.Invariant;
 import dev.pharos.raft.check.OwnerThread;
 import dev.pharos.wire.error.EtcdError;
@@ -179,11 +176,6 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         stage.batch().put(family, key, value);
     }
 
-    public void stage(ColumnFamily family, byte[] key, Bytes value) {
-        applyThread.check();
-        stage.batch().put(family, key, new byte[0], value);
-    }
-
     public void stageRemoval(ColumnFamily family, byte[] key) {
         applyThread.check();
         stage.batch().delete(family, key);
@@ -333,8 +325,8 @@ public final class MvccStore implements AutoCloseable, EventHistory {
          *
          * @param oldIndexBytes old indexes that clients read in pages; one is always kept
          * @param v2CacheBytes the cache of v2 keys
-         * @param txnReadBytes what one transaction may read when it is applied. Writes that come between the estimate of a
-         *     response and its entry can make it exceed what was admitted
+         * @param txnReadBytes what one transaction may read when it is applied. Writes that come between the
+         *     estimate of a response and its entry can make it exceed what was admitted
          */
         public record Memory(long oldIndexBytes, long v2CacheBytes, long txnReadBytes) {}
 
@@ -445,7 +437,9 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         }
     }
 
-    /** A view for long reads. Until it is closed, no compaction affects it, and removed data stay on disk. Thread-safe. */
+    /**
+     * A view for long reads. Until it is closed, no compaction affects it, and removed data stay on disk. Thread-safe.
+     */
     public static final class FrozenView implements AutoCloseable {
         private final ReadView view;
         private final BackendSnapshot rows;
@@ -464,5 +458,30 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         public void close() {
             rows.close();
         }
+    }
+
+    /** Receives the progress of compactions, for metrics. Called on the compactor's thread; must not block. */
+    public interface CompactionListener {
+        CompactionListener NONE = new CompactionListener() {
+            @Override
+            public void batch(long nanos, long removedRevisions) {}
+
+            @Override
+            public void index(long nanos) {}
+
+            @Override
+            public void finished(long nanos) {}
+        };
+
+        /** A batch of records was checked, and the obsolete ones were removed with one write. */
+        void batch(long nanos, long removedRevisions);
+
+        /**
+         * The index was searched for deleted keys that the {@link DeadKeyQueue} had dropped. Usually there are none.
+         */
+        void index(long nanos);
+
+        /** A compaction has finished; the time includes its pauses. */
+        void finished(long nanos);
     }
 }

@@ -35,7 +35,7 @@ public final class RangeReader {
      *
      * @throws dev.pharos.kvstore.model.RequestRejectedException FUTURE_REVISION or COMPACTED
      */
-    public RangeReader(ReadSnapshot snapshot, RangeQuery query) {
+    RangeReader(ReadSnapshot snapshot, RangeQuery query) {
         this.snapshot = snapshot;
         this.query = query;
         this.revision = snapshot.revisionToRead(query.revision());
@@ -46,7 +46,7 @@ public final class RangeReader {
      *
      * @throws dev.pharos.kvstore.model.RequestRejectedException COMPACTED if the revision is compacted during the read
      */
-    public RangeResult read() {
+    RangeResult read() {
         if (query.content() == Content.COUNT_ONLY) {
             return new RangeResult(List.of(), false, count());
         }
@@ -57,7 +57,7 @@ public final class RangeReader {
     }
 
     /** Returns the number of keys that are alive at the revision. */
-    public long count() {
+    long count() {
         if (isNewest()) {
             return snapshot.index().count(query.range());
         }
@@ -70,7 +70,7 @@ public final class RangeReader {
     }
 
     /** Returns the size of the result in key order. Reads no pair whose size is in the index. */
-    public RangeSize size() {
+    RangeSize size() {
         if (!isNewest() || !query.filter().isNone() || query.content() == Content.KEYS_ONLY) {
             return sizeByIteration();
         }
@@ -104,7 +104,7 @@ public final class RangeReader {
                 : keys.pairBytes();
     }
 
-    public static boolean anyKeyLives(ReadSnapshot snapshot, long revision) {
+    static boolean anyKeyLives(ReadSnapshot snapshot, long revision) {
         return new RevisionKeyIterator(snapshot, revision, snapshot.index().cursor(KeyRange.all())).next();
     }
 
@@ -254,8 +254,8 @@ public final class RangeReader {
     }
 
     /**
-     * Selects the best keys of a sorted range. With a limit, it keeps at most that many, so the first few of a million keys
-     * need little memory. Equal elements stay in key order.
+     * Selects the best keys of a sorted range. With a limit, it keeps at most that many, so the first few of a million
+     * keys need little memory. Equal elements stay in key order.
      */
     private static final class SortedKeySelector {
         /** A key with its sort value: a number, or the value of the pair. */

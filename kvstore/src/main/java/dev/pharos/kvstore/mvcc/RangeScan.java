@@ -24,7 +24,7 @@ public final class RangeScan {
      *
      * @throws dev.pharos.kvstore.model.RequestRejectedException FUTURE_REVISION or COMPACTED
      */
-    public RangeScan(ReadSnapshot snapshot, RangeQuery query) {
+    RangeScan(ReadSnapshot snapshot, RangeQuery query) {
         if (RangeReader.isSorted(query) || query.content() == Content.COUNT_ONLY) {
             throw new IllegalArgumentException("a scan only supports key order and returns pairs");
         }
@@ -36,11 +36,6 @@ public final class RangeScan {
         advance();
     }
 
-    /** Returns the revision of all pages. */
-    public long revision() {
-        return revision;
-    }
-
     public boolean isEnded() {
         return ended || remaining == 0;
     }
@@ -48,11 +43,6 @@ public final class RangeScan {
     /** Returns whether the limit left out further pairs. Only valid at the end. */
     public boolean hasMore() {
         return !ended;
-    }
-
-    /** Returns the number of pairs returned so far. */
-    public long returned() {
-        return returned;
     }
 
     /**

@@ -3,7 +3,6 @@ package dev.pharos.kvstore.mvcc;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.raft.check.Invariant;
 import dev.pharos.wire.error.EtcdError;
 import java.util.function.LongSupplier;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param compactRevision the compact revision at the time of the snapshot; -1 if the store was never compacted
  * @param newestCompactRevision returns the current compact revision
  */
-public record ReadSnapshot(
+record ReadSnapshot(
         KeyLookup index,
         RowReader rowReader,
         RecordLookup lookup,
@@ -29,13 +28,13 @@ public record ReadSnapshot(
         LongSupplier newestCompactRevision) {
 
     /** Returns the same snapshot with other rows, which must be at least as new and protected from compactions. */
-    public ReadSnapshot withRows(RowReader otherRows) {
+    ReadSnapshot withRows(RowReader otherRows) {
         return new ReadSnapshot(
                 index, otherRows, RecordLookup.in(otherRows), revision, settledRevision, compactRevision, () -> 0);
     }
 
     /** Returns the same snapshot with the rows and the compact revision of a later one. */
-    public ReadSnapshot withRowsOf(ReadSnapshot later) {
+    ReadSnapshot withRowsOf(ReadSnapshot later) {
         return new ReadSnapshot(
                 index,
                 later.rowReader,

@@ -10,7 +10,6 @@ import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import dev.pharos.kvstore.mvcc.RangeReader.RangeSize;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
@@ -138,8 +137,8 @@ public final class ReadView {
     }
 
     /**
-     * Reads the last changes of some keys, newest first. It follows each key's chain of records, so its cost doesn't depend
-     * on the changes of other keys. Not thread-safe.
+     * Reads the last changes of some keys, newest first. It follows each key's chain of records, so its cost doesn't
+     * depend on the changes of other keys. Not thread-safe.
      */
     private static final class ChangeReader {
         private final ReadSnapshot snapshot;

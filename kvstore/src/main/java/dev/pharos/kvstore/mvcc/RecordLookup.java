@@ -3,12 +3,11 @@ package dev.pharos.kvstore.mvcc;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.model.Event.SubRevision;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import org.jspecify.annotations.Nullable;
 
 /** Finds records by sub-revision. */
 @FunctionalInterface
-public interface RecordLookup {
+interface RecordLookup {
     /** Returns null if there is no such record or if it has been compacted. */
     @Nullable
     HistoryRow at(SubRevision revision);

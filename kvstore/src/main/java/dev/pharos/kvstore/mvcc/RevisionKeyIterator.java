@@ -3,8 +3,6 @@ package dev.pharos.kvstore.mvcc;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event.SubRevision;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
-import dev.pharos.kvstore.mvcc.record.KeyValueMetadata;
 import dev.pharos.raft.check.Invariant;
 import dev.pharos.wire.value.Bytes;
 import org.jspecify.annotations.Nullable;

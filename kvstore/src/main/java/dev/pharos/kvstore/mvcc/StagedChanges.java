@@ -11,9 +11,6 @@ import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
-import dev.pharos.kvstore.mvcc.record.EventList;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
-import dev.pharos.kvstore.mvcc.record.RecordHeader;
 import dev.pharos.wire.value.Bytes;
 import java.util.Arrays;
 import java.util.List;
@@ -165,7 +162,8 @@ final class StagedChanges {
             if (subRevision.revision() <= publishedRevision) {
                 return published.at(subRevision);
             }
-            Event event = events.get(starts[(int) (subRevision.revision() - publishedRevision) - 1] + subRevision.sub());
+            Event event =
+                    events.get(starts[(int) (subRevision.revision() - publishedRevision) - 1] + subRevision.sub());
             return new HistoryRow(
                     event.kind(), subRevision, event.previous(), event.kv().encoded());
         }

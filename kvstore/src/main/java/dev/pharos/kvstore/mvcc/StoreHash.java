@@ -10,8 +10,6 @@ import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.KeyValueHasher.RecordSource;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
 import java.util.List;
@@ -144,7 +142,7 @@ public final class StoreHash {
      *
      * @param metaRows the rows of the bucket {@code meta} that are part of the hash
      */
-    public int hash(SortedMap<Bytes, Bytes> metaRows) {
+    int hash(SortedMap<Bytes, Bytes> metaRows) {
         CRC32C crc = new CRC32C();
         try (BackendSnapshot frozen = backend.snapshot()) {
             for (ColumnFamily bucket : BUCKETS) {

@@ -2,7 +2,6 @@ package dev.pharos.kvstore.mvcc;
 
 import dev.pharos.kvstore.backend.RowBatch;
 import dev.pharos.kvstore.backend.RowReader;
-import dev.pharos.kvstore.mvcc.record.MetaRow;
 
 /**
  * Tracks the size of all records in etcd's encoding, for {@code dbSize} and the quota. It consists of two sums with one

@@ -43,10 +43,6 @@ public final class WriteTxn {
         return stage.compactRevision();
     }
 
-    public boolean hasChanges() {
-        return changes > 0;
-    }
-
     /**
      * Runs a query, which sees the changes of this transaction.
      *

@@ -1,7 +1,6 @@
 /**
- * The multi-version store: {@link dev.pharos.kvstore.mvcc.MvccStore} keeps every key with its history of revisions,
- * {@link dev.pharos.kvstore.mvcc.WriteTxn} changes it, {@link dev.pharos.kvstore.mvcc.ReadView} reads it, and {@link
- * dev.pharos.kvstore.mvcc.Compactor} removes old revisions.
+ * The multi-version store: {@link MvccStore} keeps every key with its history of revisions, {@link WriteTxn} changes
+ * it, {@link ReadView} reads it, and {@link Compactor} removes old revisions.
  *
  * <pre>
  *   begin - put, delete - end   one log entry  ->  staged rows, edited index, pending records

@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
 /** Reads and changes users and roles. Thread-safe. */
 public final class AuthOperations {
     /** Names are keys in a backup, which allows 32 KB. */
-    public static final int MAX_REQUEST_BYTES = 16 * 1024;
+    static final int MAX_REQUEST_BYTES = 16 * 1024;
 
     private final MemberContext member;
     private final WriteGate gate;

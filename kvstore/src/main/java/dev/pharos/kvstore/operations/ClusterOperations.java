@@ -249,7 +249,8 @@ public final class ClusterOperations {
 
     /**
      * Rejects membership changes that would leave the cluster without a working quorum (etcd:
-     * {@code --strict-reconfig-check}). Uses the reachability that this member sees, so the result isn't part of the log.
+     * {@code --strict-reconfig-check}). Uses the reachability that this member sees, so the result isn't part of the
+     * log.
      */
     static final class ReconfigurationCheck {
         private static final Duration MIN_REACHABLE_TIME = Duration.ofSeconds(5);

@@ -2,12 +2,10 @@ package dev.pharos.kvstore.operations;
 
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -15,29 +13,6 @@ import java.util.concurrent.CompletionStage;
  * if the leader rejects the request, and with another exception if the leader can't be reached or has changed.
  */
 public interface LeaderClient {
-    /** For a single-member cluster. */
-    LeaderClient NONE = new LeaderClient() {
-        @Override
-        public CompletionStage<LeaseKeepAliveResponse> renew(ClusterMember leader, long lease) {
-            return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NOT_LEADER));
-        }
-
-        @Override
-        public CompletionStage<List<Long>> renewAll(ClusterMember leader, List<Long> leases) {
-            return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NOT_LEADER));
-        }
-
-        @Override
-        public CompletionStage<LeaseTimeToLiveResponse> timeToLive(
-                ClusterMember leader, LeaseTimeToLiveRequest request) {
-            return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NOT_LEADER));
-        }
-
-        @Override
-        public CompletionStage<List<ClusterMember>> promote(ClusterMember leader, long learner, String token) {
-            return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NOT_LEADER));
-        }
-    };
 
     CompletionStage<LeaseKeepAliveResponse> renew(ClusterMember leader, long lease);
 

@@ -190,8 +190,8 @@ public final class LeaseOperations {
     }
 
     /**
-     * Collects the renewals of many clients, so that they share a request to the leader and its confirmation by a quorum.
-     * A renewal waits only if a batch has just been sent. Thread-safe.
+     * Collects the renewals of many clients, so that they share a request to the leader and its confirmation by a
+     * quorum. A renewal waits only if a batch has just been sent. Thread-safe.
      */
     static final class RenewalBatcher {
 

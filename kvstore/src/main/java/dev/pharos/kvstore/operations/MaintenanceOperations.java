@@ -210,7 +210,8 @@ public final class MaintenanceOperations {
                 return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.LEADER_TRANSFER_TIMEOUT));
             }
             Executor later = CompletableFuture.delayedExecutor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-            return CompletableFuture.runAsync(() -> {}, later).thenCompose(paused -> awaitLeader(target, deadlineNanos));
+            return CompletableFuture.runAsync(() -> {}, later)
+                    .thenCompose(paused -> awaitLeader(target, deadlineNanos));
         }
     }
 }

@@ -7,7 +7,7 @@ import dev.pharos.kvstore.apply.MembershipChangeFactory;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.lease.LeaseProposals;
-import dev.pharos.kvstore.lease.RemainingTtl;
+import dev.pharos.kvstore.lease.LeaseStore.RemainingTtl;
 import dev.pharos.kvstore.proposal.Proposer;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;

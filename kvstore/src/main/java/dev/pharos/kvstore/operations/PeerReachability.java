@@ -4,8 +4,6 @@ import java.time.Duration;
 
 /** Reports which other members can be reached. Thread-safe. */
 public interface PeerReachability {
-    /** For a single-member cluster. */
-    PeerReachability NONE = (member, time) -> false;
 
     /** Returns whether the member has been reachable without interruption for at least this time. */
     boolean isReachableFor(long member, Duration time);

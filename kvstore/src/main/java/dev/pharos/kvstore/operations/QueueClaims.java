@@ -1,6 +1,8 @@
 package dev.pharos.kvstore.operations;
 
-import dev.pharos.formats.internal.QueueFolders;
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
+import dev.pharos.formats.internal.QueuePrefixes;
 import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.IndexEntry;
@@ -39,8 +41,6 @@ import java.util.function.Consumer;
  * <p>Only the conditions of the transaction make a claim exclusive. What this class remembers merely keeps the callers
  * of one member from choosing the same items.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class QueueClaims {
     private static final int MAX_ITEMS = 32;
     private static final long MAX_WAIT_MILLIS = 100;
@@ -67,7 +67,7 @@ public final class QueueClaims {
         Call call = new Call(kv, principal, request, loop);
         call.after(kv.awaitFreshness(Freshness.LINEARIZABLE), fresh -> call.look());
         // If the caller gives up, its items must not stay reserved for a proposal that may be lost.
-        call.response.whenCompleteAsync((response, failure) -> call.unchoose(), loop);
+        detach(call.response.whenCompleteAsync((response, failure) -> call.unchoose(), loop));
         return call.response;
     }
 
@@ -121,7 +121,7 @@ public final class QueueClaims {
             this.request = request;
             this.loop = loop;
             this.name = Bytes.fromByteString(request.getName());
-            this.items = KeyRange.prefix(key(QueueFolders.ITEMS, Bytes.EMPTY));
+            this.items = KeyRange.prefix(key(QueuePrefixes.ITEMS, Bytes.EMPTY));
         }
 
         private Bytes key(String folder, Bytes id) {
@@ -153,8 +153,8 @@ public final class QueueClaims {
         }
 
         private boolean hasDueItems(ReadView view) {
-            Bytes end = key(QueueFolders.DELAYED, Bytes.fromByteString(request.getFirstNotDue()));
-            return view.count(KeyRange.from(key(QueueFolders.DELAYED, Bytes.EMPTY), end)) > 0;
+            Bytes end = key(QueuePrefixes.DELAYED, Bytes.fromByteString(request.getFirstNotDue()));
+            return view.count(KeyRange.from(key(QueuePrefixes.DELAYED, Bytes.EMPTY), end)) > 0;
         }
 
         /** Takes the first free items, and never passes over one. Returns whether it has seen the end of the queue. */
@@ -200,7 +200,7 @@ public final class QueueClaims {
         }
 
         private boolean isClaimed(ReadView view, Bytes itemKey) {
-            IndexEntry claim = view.entry(key(QueueFolders.CLAIMS, idOf(itemKey)));
+            IndexEntry claim = view.entry(key(QueuePrefixes.CLAIMS, idOf(itemKey)));
             return claim != null && claim.isLive();
         }
 
@@ -208,10 +208,10 @@ public final class QueueClaims {
             long millis = Math.min(Integer.toUnsignedLong(request.getWaitMillis()), MAX_WAIT_MILLIS);
             Future<?> timer = loop.schedule(() -> respondEmpty(false), millis, TimeUnit.MILLISECONDS);
             add(this);
-            response.whenComplete((ended, failure) -> {
+            detach(response.whenComplete((ended, failure) -> {
                 timer.cancel(false);
                 remove(this);
-            });
+            }));
             // An item that has come since the look has woken nobody.
             if (kv.member().store().view().count(items) > seen.count(items)) {
                 respondEmpty(true);
@@ -226,7 +226,7 @@ public final class QueueClaims {
         }
 
         private void commit() {
-            Bytes fence = key(QueueFolders.FENCES, Bytes.fromUtf8("lease-" + Long.toHexString(request.getLease())));
+            Bytes fence = key(QueuePrefixes.FENCES, Bytes.fromUtf8("lease-" + Long.toHexString(request.getLease())));
             TxnRequest.Builder txn = TxnRequest.newBuilder()
                     .addCompare(hasModRevision(fence, request.getFenceRevision() + 1).toBuilder()
                             .setResult(Compare.CompareResult.LESS));
@@ -242,12 +242,12 @@ public final class QueueClaims {
 
         /** The item must be unchanged, because its size is counted. */
         private void addClaim(TxnRequest.Builder txn, IndexEntry item) {
-            Bytes claim = key(QueueFolders.CLAIMS, idOf(item.key()));
+            Bytes claim = key(QueuePrefixes.CLAIMS, idOf(item.key()));
             txn.addCompare(hasModRevision(item.key(), item.modifiedRevision())).addCompare(hasModRevision(claim, 0));
             txn.addSuccessBuilder().getRequestRangeBuilder().setKey(item.key().toByteString());
             txn.addSuccessBuilder()
                     .getRequestPutBuilder()
-                    .setKey(key(QueueFolders.ATTEMPTS, idOf(item.key())).toByteString())
+                    .setKey(key(QueuePrefixes.ATTEMPTS, idOf(item.key())).toByteString())
                     .setPrevKv(true);
             txn.addSuccessBuilder()
                     .getRequestPutBuilder()

@@ -58,7 +58,7 @@ public final class ReadCost {
     }
 
     /** Returns the memory of all pairs in a range at the newest revision. */
-    public static long bytes(KeyRange range, ReadView view) {
+    static long bytes(KeyRange range, ReadView view) {
         if (range.isSingle()) {
             IndexEntry entry = view.entry(range.key());
             return entry != null && entry.isLive() ? entry.pairBytes() + BYTES_PER_PAIR : 0;

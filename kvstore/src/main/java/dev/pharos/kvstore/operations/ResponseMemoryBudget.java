@@ -45,7 +45,7 @@ public final class ResponseMemoryBudget {
     }
 
     /** Returns the memory that all responses hold. */
-    public long usedBytes() {
+    long usedBytes() {
         return large.usedBytes() + small.usedBytes();
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.operations;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.alarm.AlarmStore;
 import dev.pharos.kvstore.auth.Principal;
@@ -134,11 +136,11 @@ public final class V2Operations {
         }
         long cutoff = store().nextCutoff(now);
         isExpiring = true;
-        Future<?> unused = member.ownWrites().expireV2Keys(cutoff).whenComplete((applied, failure) -> {
+        detach(member.ownWrites().expireV2Keys(cutoff).whenComplete((applied, failure) -> {
             isExpiring = false;
             if (failure == null && cutoff < now) {
                 timer.execute(this::expireDueNodes);
             }
-        });
+        }));
     }
 }

@@ -39,7 +39,7 @@ public final class LinearizableReads {
      */
     public record ReadCallbacks(Runnable onFailed, Runnable onSlow) {}
 
-    public LinearizableReads(RaftNode<AppliedResult> node, long memberId) {
+    LinearizableReads(RaftNode<AppliedResult> node, long memberId) {
         this(node, memberId, new ReadCallbacks(() -> {}, () -> {}));
     }
 

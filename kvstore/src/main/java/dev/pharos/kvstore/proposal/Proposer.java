@@ -296,9 +296,9 @@ public final class Proposer {
     }
 
     /**
-     * Generates request ids that are unique in the cluster, also across restarts (etcd: idutil.Generator). An id consists
-     * of 16 bits of the member id, 40 bits of the start time in milliseconds, and 8 bits of a counter. The counter may
-     * overflow into the time bits, because the clock advances at least as fast.
+     * Generates request ids that are unique in the cluster, also across restarts (etcd: idutil.Generator). An id
+     * consists of 16 bits of the member id, 40 bits of the start time in milliseconds, and 8 bits of a counter. The
+     * counter may overflow into the time bits, because the clock advances at least as fast.
      */
     public static final class RequestIdGenerator {
         private static final int MEMBER_SHIFT = 48;
@@ -312,12 +312,12 @@ public final class Proposer {
             this.next = new AtomicLong((memberId << MEMBER_SHIFT) | time);
         }
 
-        public long nextId() {
+        long nextId() {
             return next.incrementAndGet();
         }
 
         /** Returns an id that is positive as a signed number. */
-        public long nextPositiveId() {
+        long nextPositiveId() {
             long id;
             do {
                 id = nextId() & Long.MAX_VALUE;
@@ -332,16 +332,16 @@ public final class Proposer {
     }
 
     /**
-     * Runs tasks at the end of an event loop's turn. In a turn, an event loop of the network layer reads what has arrived
-     * and handles it.
+     * Runs tasks at the end of an event loop's turn. In a turn, an event loop of the network layer reads what has
+     * arrived and handles it.
      */
     public interface EndOfTurnExecutor {
         /** For callers that don't run on an event loop. */
         EndOfTurnExecutor NONE = task -> false;
 
         /**
-         * Runs the task at the end of the current turn of the calling thread, once per turn even if it is submitted several
-         * times. Returns false, and never runs the task, if the thread is not an event loop.
+         * Runs the task at the end of the current turn of the calling thread, once per turn even if it is submitted
+         * several times. Returns false, and never runs the task, if the thread is not an event loop.
          */
         boolean runAtEndOfTurn(Runnable task);
     }

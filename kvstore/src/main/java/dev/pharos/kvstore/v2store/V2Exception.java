@@ -35,7 +35,7 @@ public final class V2Exception extends RuntimeException {
             this.message = message;
         }
 
-        public int number() {
+        int number() {
             return number;
         }
 
@@ -43,7 +43,7 @@ public final class V2Exception extends RuntimeException {
             return httpStatus;
         }
 
-        public String message() {
+        String message() {
             return message;
         }
     }

@@ -11,7 +11,7 @@ import com.google.protobuf.ByteString;
 public record V2Node(
         V2Path path, boolean isDirectory, ByteString value, long createdIndex, long modifiedIndex, long expiration) {
 
-    public static final long PERMANENT = 0;
+    static final long PERMANENT = 0;
 
     static V2Node directory(V2Path path, long index) {
         return new V2Node(path, true, ByteString.EMPTY, index, index, PERMANENT);

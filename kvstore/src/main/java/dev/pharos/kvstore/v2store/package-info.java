@@ -1,7 +1,7 @@
 /**
- * The tree of etcd's v2 API: the replicated {@link dev.pharos.kvstore.v2store.V2Store} with its directories and TTLs,
- * the {@link dev.pharos.kvstore.v2store.V2History} that watches read, and the JSON forms of both. The tree is on disk,
- * in a column family of its own, and has nothing to do with the keys of the v3 API.
+ * The tree of etcd's v2 API: the replicated {@link V2Store} with its directories and TTLs, the {@link V2History} that
+ * watches read, and the JSON forms of both. The tree is on disk, in a column family of its own, and has nothing to do
+ * with the keys of the v3 API.
  *
  * <p>Members of etcd 3.4 and 3.5 apply the same entries, so the results and the indexes must be exactly theirs.
  *

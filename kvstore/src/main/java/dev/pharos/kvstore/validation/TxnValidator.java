@@ -37,9 +37,7 @@ public final class TxnValidator {
         TxnWriteSet.of(request.getFailureList());
     }
 
-    /**
-     * Each level of nesting reduces the number of operations that the next one may have, so the nesting is limited.
-     */
+    /** Each level of nesting reduces the number of operations that the next one may have, so the nesting is limited. */
     private static int validateOperations(TxnRequest request, int maxOperations, int maxLevels) {
         int size = Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
         if (size > maxOperations || maxLevels == 0) {
@@ -92,20 +90,18 @@ public final class TxnValidator {
     }
 
     /**
-     * The keys that one branch of a transaction writes, including nested transactions. Collecting them detects keys that
-     * are put twice, or put and deleted.
+     * The keys that one branch of a transaction writes, including nested transactions. Collecting them detects keys
+     * that are put twice, or put and deleted.
      *
      * <p>Two cases are accepted because etcd accepts them: a delete with an open range end is ignored, and a nested
      * transaction may delete what an earlier nested transaction has put.
      *
-     * <p>The sets of nested transactions are merged, always the smaller one into the larger one. Otherwise a deeply nested
-     * request of legal size could block an event loop for seconds.
+     * <p>The sets of nested transactions are merged, always the smaller one into the larger one. Otherwise a deeply
+     * nested request of legal size could block an event loop for seconds.
      */
     private static final class TxnWriteSet {
         private NavigableSet<Bytes> puts = new TreeSet<>();
         private KeyRangeSet deletes = new KeyRangeSet();
-
-        private TxnWriteSet() {}
 
         /** Uses loops instead of streams to keep the stack small, because transactions may be deeply nested. */
         static TxnWriteSet of(List<RequestOp> branch) {

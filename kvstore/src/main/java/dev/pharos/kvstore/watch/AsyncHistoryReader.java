@@ -5,7 +5,7 @@ import dev.pharos.kvstore.model.EventHistory;
 import dev.pharos.kvstore.model.EventHistory.Page;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.watch.RecentEvents.EventSpan;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;
+import dev.pharos.kvstore.watch.WatchHubOptions.ReadLimit;
 import dev.pharos.wire.error.EtcdError;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * Reads the event history on a worker thread, because the hub's thread must not wait for disks, and passes the results
  * back to the hub's thread. At most two reads are pending, because each caller waits for its result.
  */
-public final class AsyncHistoryReader {
+final class AsyncHistoryReader {
     private final EventHistory history;
     private final Executor worker;
     private final Executor hubThread;
@@ -29,23 +29,23 @@ public final class AsyncHistoryReader {
      * @param maxBytes the maximum memory of the events that watchers get from one read; only a revision with very many
      *     keys comes close to it
      */
-    public AsyncHistoryReader(EventHistory history, Executor worker, Executor hubThread, long maxBytes) {
+    AsyncHistoryReader(EventHistory history, Executor worker, Executor hubThread, long maxBytes) {
         this.history = history;
         this.worker = worker;
         this.hubThread = hubThread;
         this.maxBytes = maxBytes;
     }
 
-    public long revision() {
+    long revision() {
         return history.revision();
     }
 
-    public long compactRevision() {
+    long compactRevision() {
         return history.compactRevision();
     }
 
     /** Reads a span of events. The result is empty if the revision has been compacted. */
-    public void read(long from, ReadLimit limit, Consumer<Optional<EventSpan>> callback) {
+    void read(long from, ReadLimit limit, Consumer<Optional<EventSpan>> callback) {
         worker.execute(() -> {
             Optional<EventSpan> span = tryRead(from, limit);
             hubThread.execute(() -> callback.accept(span));
@@ -66,7 +66,7 @@ public final class AsyncHistoryReader {
     }
 
     /** Reads the previous pairs of the first events, in order: as many as there is memory for, with their encodings. */
-    public void previous(List<SharedEvent> events, Consumer<List<Optional<EncodedKeyValue>>> callback) {
+    void previous(List<SharedEvent> events, Consumer<List<Optional<EncodedKeyValue>>> callback) {
         worker.execute(() -> {
             List<Optional<EncodedKeyValue>> pairs = new ArrayList<>(events.size());
             for (long bytes = 0; pairs.size() < events.size() && bytes < maxBytes / 3; ) {

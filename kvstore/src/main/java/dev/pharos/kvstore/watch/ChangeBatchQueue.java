@@ -9,7 +9,7 @@ import java.util.List;
  * A bounded queue that passes changes from the apply thread to the hub's thread. If the hub is too slow, the queue
  * drops its content and reports that; the hub then reads the events from the history. Guarded by its own lock.
  */
-public final class ChangeBatchQueue {
+final class ChangeBatchQueue {
     private final int maxEvents;
     private final long maxBytes;
     private List<ChangeBatch> batches = new ArrayList<>();
@@ -17,7 +17,7 @@ public final class ChangeBatchQueue {
     private long bytes;
     private long lostThrough;
 
-    public ChangeBatchQueue(int maxEvents, long maxBytes) {
+    ChangeBatchQueue(int maxEvents, long maxBytes) {
         this.maxEvents = maxEvents;
         this.maxBytes = maxBytes;
     }
@@ -28,14 +28,14 @@ public final class ChangeBatchQueue {
      * @param lostThrough 0 if nothing was dropped; otherwise everything up to this revision was dropped, and the
      *     batches follow it
      */
-    public record PendingBatches(long lostThrough, List<ChangeBatch> batches) {
-        public boolean isEmpty() {
+    record PendingBatches(long lostThrough, List<ChangeBatch> batches) {
+        boolean isEmpty() {
             return lostThrough == 0 && batches.isEmpty();
         }
     }
 
     /** Blocks only for the lock, which is held briefly. */
-    public synchronized void put(ChangeBatch batch) {
+    synchronized void put(ChangeBatch batch) {
         events += Math.max(1, batch.events().size());
         if (events <= maxEvents) {
             bytes += pairBytes(batch);
@@ -56,14 +56,14 @@ public final class ChangeBatchQueue {
     }
 
     /** Drops the content up to this revision; the hub must read it from the history. */
-    public synchronized void discard(long throughRevision) {
+    synchronized void discard(long throughRevision) {
         batches = new ArrayList<>();
         events = 0;
         bytes = 0;
         lostThrough = throughRevision;
     }
 
-    public synchronized PendingBatches drain() {
+    synchronized PendingBatches drain() {
         PendingBatches pendingBatches = new PendingBatches(lostThrough, batches);
         batches = new ArrayList<>();
         events = 0;

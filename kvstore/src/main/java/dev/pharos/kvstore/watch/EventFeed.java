@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.watch;
 
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;
+import dev.pharos.kvstore.watch.WatchHubOptions.ReadLimit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

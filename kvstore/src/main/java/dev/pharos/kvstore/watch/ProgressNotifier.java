@@ -1,7 +1,6 @@
 package dev.pharos.kvstore.watch;
 
-import dev.pharos.kvstore.watch.protocol.WatchFlag;
-import dev.pharos.kvstore.watch.protocol.WatchMessage;
+import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,6 +3,6 @@ package dev.pharos.kvstore.watch;
 import dev.pharos.wire.value.KeyRange;
 
 /** An item with a key range that never changes. */
-public interface RangeItem {
+interface RangeItem {
     KeyRange range();
 }

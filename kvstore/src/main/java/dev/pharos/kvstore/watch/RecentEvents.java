@@ -4,7 +4,7 @@ import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.Event.SubRevision;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;
+import dev.pharos.kvstore.watch.WatchHubOptions.ReadLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The newest events without a gap, limited by their size in bytes. Old events are evicted by whole revisions; the
  * newest batch always stays. Owned by the hub's thread.
  */
-public final class RecentEvents {
+final class RecentEvents {
     private final long maxBytes;
 
     /** A ring buffer: event {@code i} is at {@code (head + i) & (slots.length - 1)}. */
@@ -30,13 +30,13 @@ public final class RecentEvents {
 
     private long newest;
 
-    public RecentEvents(long maxBytes, long newest) {
+    RecentEvents(long maxBytes, long newest) {
         this.maxBytes = maxBytes;
         reset(newest);
     }
 
     /** Removes all events. The next batch must follow this revision. */
-    public void reset(long newestRevision) {
+    void reset(long newestRevision) {
         slots = new SharedEvent[16];
         head = 0;
         count = 0;
@@ -45,25 +45,25 @@ public final class RecentEvents {
         from = newestRevision + 1;
     }
 
-    public long newest() {
+    long newest() {
         return newest;
     }
 
-    public long bytes() {
+    long bytes() {
         return bytes;
     }
 
-    public int count() {
+    int count() {
         return count;
     }
 
     /** Returns whether all events from this revision on are present. */
-    public boolean hasAllSince(long revision) {
+    boolean hasAllSince(long revision) {
         return revision >= from;
     }
 
     /** Adds a batch, which must follow the newest revision. */
-    public void add(ChangeBatch batch) {
+    void add(ChangeBatch batch) {
         long addedBytes = 0;
         List<SharedEvent> shared = new ArrayList<>(batch.events().size());
         for (Event event : batch.events()) {
@@ -99,7 +99,7 @@ public final class RecentEvents {
     }
 
     /** Returns the events from a revision on, in whole revisions, until a limit is reached. */
-    public EventSpan read(long fromRevision, ReadLimit limit) {
+    EventSpan read(long fromRevision, ReadLimit limit) {
         List<SharedEvent> events = new ArrayList<>();
         long size = 0;
         for (int i = firstIndexFrom(fromRevision, 0); i < count; i++) {
@@ -118,7 +118,7 @@ public final class RecentEvents {
      * Finds the previous pair of an event among the recent events and sets it. Returns false if it must be read from
      * the history, which is also the case if the same revision created the previous pair.
      */
-    public boolean findPrevious(SharedEvent event) {
+    boolean findPrevious(SharedEvent event) {
         SubRevision subRevision = event.event().previous();
         if (!hasAllSince(subRevision.revision()) || subRevision.revision() == event.revision()) {
             return false;
@@ -136,11 +136,11 @@ public final class RecentEvents {
     }
 
     /** Sets the previous pair of an event, and updates the memory size if the event is in this buffer. */
-    public void setPrevious(SharedEvent event, Optional<EncodedKeyValue> previous) {
+    void setPrevious(SharedEvent event, Optional<EncodedKeyValue> previous) {
         change(event, () -> event.setPrevious(previous));
     }
 
-    public void forgetPrevious(SharedEvent event) {
+    void forgetPrevious(SharedEvent event) {
         change(event, event::forgetPrevious);
     }
 
@@ -152,7 +152,7 @@ public final class RecentEvents {
         }
     }
 
-    public long eventsAfter(long revision) {
+    long eventsAfter(long revision) {
         return (long) count - firstIndexFrom(revision + 1, 0);
     }
 
@@ -202,12 +202,12 @@ public final class RecentEvents {
      */
     record EventSpan(long from, long through, SharedEvents events) {
         /** Returns whether a group with this cursor can continue with the span. */
-        public boolean contains(long cursor) {
+        boolean contains(long cursor) {
             return cursor >= from && cursor <= through;
         }
 
         /** Returns the part of the span up to a revision. */
-        public EventSpan upTo(long revision) {
+        EventSpan upTo(long revision) {
             return revision >= through ? this : new EventSpan(from, revision, events.through(revision));
         }
     }

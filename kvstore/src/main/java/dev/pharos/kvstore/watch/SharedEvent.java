@@ -6,7 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.Event.Kind;
-import dev.pharos.kvstore.watch.protocol.EncodedEvents;
+import dev.pharos.kvstore.watch.WatchMessage.EncodedEvents;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * An event with its encoded forms, which are created when the first watcher needs them and then shared. Owned by the
  * hub's thread.
  */
-public final class SharedEvent {
+final class SharedEvent {
     /** The approximate memory of an event besides the bytes of its pair. */
     private static final int OVERHEAD = 240;
 
@@ -38,46 +38,46 @@ public final class SharedEvent {
     private @Nullable EncodedEvents plain;
     private @Nullable EncodedEvents full;
 
-    public SharedEvent(Event event) {
+    SharedEvent(Event event) {
         this.event = event;
         this.key = event.key();
         this.previousKnown = event.isCreate() || !event.previous().isPresent();
     }
 
-    public Event event() {
+    Event event() {
         return event;
     }
 
-    public Bytes key() {
+    Bytes key() {
         return key;
     }
 
-    public long revision() {
+    long revision() {
         return event.revision();
     }
 
-    public boolean isPut() {
+    boolean isPut() {
         return event.kind() == Kind.PUT;
     }
 
     /** Returns whether the previous pair must still be looked up before {@link #full} can be called. */
-    public boolean needsPrevious() {
+    boolean needsPrevious() {
         return !previousKnown;
     }
 
     /** Sets the previous pair; empty if it has been compacted, and the event is then sent without it. */
-    public void setPrevious(Optional<EncodedKeyValue> found) {
+    void setPrevious(Optional<EncodedKeyValue> found) {
         previous = found.orElse(null);
         previousKnown = true;
     }
 
     /** Records that there is no memory for the previous pair, so that watchers that need it can't get this event. */
-    public void refusePrevious() {
+    void refusePrevious() {
         previousKnown = true;
         isPreviousTooLarge = true;
     }
 
-    public boolean isPreviousTooLarge() {
+    boolean isPreviousTooLarge() {
         return isPreviousTooLarge;
     }
 
@@ -89,7 +89,7 @@ public final class SharedEvent {
         isPreviousTooLarge = false;
     }
 
-    public EncodedEvents encoded() {
+    EncodedEvents encoded() {
         EncodedEvents encoded = plain;
         if (encoded == null) {
             encoded = encode(null);
@@ -102,7 +102,7 @@ public final class SharedEvent {
      * Returns the encoded event with its previous pair, which must have been looked up. If the revision has been
      * compacted since, the previous pair is left out, because other watchers couldn't get it any more.
      */
-    public EncodedEvents encodedWithPrevious(long compactRevision) {
+    EncodedEvents encodedWithPrevious(long compactRevision) {
         EncodedKeyValue previousPair = previous;
         if (previousPair == null || event.revision() <= compactRevision) {
             return encoded();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The events of a span. An event that was read from the history only becomes a {@link SharedEvent} when a watcher needs
  * it, because a revision can contain more events than fit in memory. Owned by the hub's thread.
  */
-public final class SharedEvents extends AbstractList<SharedEvent> implements RandomAccess {
+final class SharedEvents extends AbstractList<SharedEvent> implements RandomAccess {
     private final List<Event> events;
     private final @Nullable SharedEvent[] shared;
     private final long maxBytes;
@@ -47,13 +47,13 @@ public final class SharedEvents extends AbstractList<SharedEvent> implements Ran
     }
 
     /** Returns the key of an event without creating the shared event. */
-    public Bytes key(int index) {
+    Bytes key(int index) {
         SharedEvent event = shared[index];
         return event == null ? events.get(index).key() : event.key();
     }
 
     /** Returns whether the shared event exists or can still be created. */
-    public boolean hasRoomFor(int index) {
+    boolean hasRoomFor(int index) {
         return shared[index] != null || bytes < maxBytes;
     }
 

@@ -1,7 +1,7 @@
 package dev.pharos.kvstore.watch;
 
 import dev.pharos.kvstore.watch.RecentEvents.EventSpan;
-import dev.pharos.kvstore.watch.protocol.EncodedEvents;
+import dev.pharos.kvstore.watch.WatchMessage.EncodedEvents;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,8 +1,7 @@
 package dev.pharos.kvstore.watch;
 
 import dev.pharos.kvstore.watch.RecentEvents.EventSpan;
-import dev.pharos.kvstore.watch.protocol.EncodedEvents;
-import dev.pharos.kvstore.watch.protocol.WatchMessage;
+import dev.pharos.kvstore.watch.WatchMessage.EncodedEvents;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

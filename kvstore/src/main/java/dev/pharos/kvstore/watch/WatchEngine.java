@@ -4,16 +4,12 @@ import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.watch.ChangeBatchQueue.PendingBatches;
-import dev.pharos.kvstore.watch.protocol.OpenWatches;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions.WatchLimits;
-import dev.pharos.kvstore.watch.protocol.WatchMessage;
-import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
-import dev.pharos.kvstore.watch.protocol.WatchMetricsListener.Gauges;
-import dev.pharos.kvstore.watch.protocol.WatchSink;
-import dev.pharos.kvstore.watch.protocol.WatchSpec;
-import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
-import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
+import dev.pharos.kvstore.watch.WatchHub.OpenWatches;
+import dev.pharos.kvstore.watch.WatchHub.WatchMetricsListener;
+import dev.pharos.kvstore.watch.WatchHub.WatchMetricsListener.Gauges;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchLimits;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions.LeaderRequirement;
 import dev.pharos.raft.check.OwnerThread;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.WatchCancelReason;
@@ -47,7 +43,7 @@ import java.util.random.RandomGenerator;
  * <p>Nothing is queued for a full connection: the missing events are read again later, from the recent events or the
  * history.
  */
-public final class WatchEngine {
+final class WatchEngine {
     private final OwnerThread owner = new OwnerThread("the watch engine");
     private final EventFeed feed;
     private final WatcherRegistry registry;
@@ -61,7 +57,7 @@ public final class WatchEngine {
 
     private Gauges lastGauges = new Gauges(0, 0, 0, 0);
 
-    public WatchEngine(
+    WatchEngine(
             AsyncHistoryReader history, WatchHubOptions options, RandomGenerator random, WatchMetricsListener metrics) {
         this.feed = new EventFeed(
                 new RecentEvents(options.recentBytes(), history.revision()), history, options.readLimit());
@@ -74,14 +70,14 @@ public final class WatchEngine {
         this.metrics = metrics;
     }
 
-    public WatchStreamState open(WatchSink sink, WatchStreamOptions options, long nowNanos) {
+    WatchStreamState open(WatchSink sink, WatchStreamOptions options, long nowNanos) {
         owner.check();
         WatchStreamState stream = registry.open(sink, options, feed.dispatched() + 1);
         progress.add(stream, nowNanos);
         return stream;
     }
 
-    public void create(WatchStreamState stream, WatchSpec spec) {
+    void create(WatchStreamState stream, WatchSpec spec) {
         owner.check();
         if (!stream.closed) {
             registration.create(stream, spec);
@@ -89,21 +85,21 @@ public final class WatchEngine {
     }
 
     /** Rejects a request to create a watch. */
-    public void reject(WatchStreamState stream, String reason) {
+    void reject(WatchStreamState stream, String reason) {
         owner.check();
         if (!stream.closed) {
             registration.reject(stream, reason);
         }
     }
 
-    public void cancel(WatchStreamState stream, long watchId) {
+    void cancel(WatchStreamState stream, long watchId) {
         owner.check();
         if (!stream.closed) {
             registration.cancel(stream, watchId);
         }
     }
 
-    public void requestProgress(WatchStreamState stream) {
+    void requestProgress(WatchStreamState stream) {
         notifyProgress(stream);
         if (!stream.closed) {
             stream.sink.requestDone();
@@ -111,7 +107,7 @@ public final class WatchEngine {
     }
 
     /** Sends a progress notification that the client hasn't requested. */
-    public void notifyProgress(WatchStreamState stream) {
+    void notifyProgress(WatchStreamState stream) {
         owner.check();
         if (!stream.closed) {
             progress.request(stream);
@@ -119,28 +115,28 @@ public final class WatchEngine {
     }
 
     /** Whether a range with this key is watched. Watches of single keys don't count. */
-    public boolean isWatched(Bytes key) {
+    boolean isWatched(Bytes key) {
         owner.check();
         return registry.index.hasRangeWith(key);
     }
 
-    public List<OpenWatches> listWatches() {
+    List<OpenWatches> listWatches() {
         owner.check();
         return registry.listWatches();
     }
 
-    public int watchersOf(Quota.Subject subject) {
+    int watchersOf(Quota.Subject subject) {
         owner.check();
         return registry.watchersOf(subject);
     }
 
     /** The connection is ready again. */
-    public void ready(WatchStreamState stream) {
+    void ready(WatchStreamState stream) {
         owner.check();
         unsyncedDelivery.enqueue(stream);
     }
 
-    public void close(WatchStreamState stream) {
+    void close(WatchStreamState stream) {
         owner.check();
         if (!stream.closed) {
             progress.remove(stream);
@@ -148,7 +144,7 @@ public final class WatchEngine {
         }
     }
 
-    public void end(WatchStreamState stream, EtcdError why) {
+    void end(WatchStreamState stream, EtcdError why) {
         owner.check();
         if (!stream.closed) {
             close(stream);
@@ -156,12 +152,12 @@ public final class WatchEngine {
         }
     }
 
-    public void endAll(EtcdError why) {
+    void endAll(EtcdError why) {
         List.copyOf(registry.streams).forEach(stream -> end(stream, why));
     }
 
     /** Ends the streams that require a leader. */
-    public void leaderLost() {
+    void leaderLost() {
         for (WatchStreamState stream : List.copyOf(registry.streams)) {
             if (stream.options.leaderRequirement() == LeaderRequirement.NEEDED) {
                 end(stream, EtcdError.NO_LEADER);
@@ -169,7 +165,7 @@ public final class WatchEngine {
         }
     }
 
-    public void addChanges(PendingBatches batches) {
+    void addChanges(PendingBatches batches) {
         owner.check();
         if (batches.lostThrough() > feed.recent.newest()) {
             feed.recent.reset(batches.lostThrough());
@@ -194,13 +190,13 @@ public final class WatchEngine {
         feed.recent.add(new ChangeBatch(batch.revision(), newEvents));
     }
 
-    public void tick(long nowNanos) {
+    void tick(long nowNanos) {
         owner.check();
         progress.tick(nowNanos);
     }
 
     /** Returns when {@link #tick} must be called next. */
-    public OptionalLong nextDeadline() {
+    OptionalLong nextDeadline() {
         return progress.nextDeadline();
     }
 
@@ -208,7 +204,7 @@ public final class WatchEngine {
      * Sends new events to synced watchers and a span to some unsynced ones. Returns whether there may be more to do
      * immediately.
      */
-    public boolean turn() {
+    boolean turn() {
         owner.check();
         syncedDelivery.run();
         boolean more = unsyncedDelivery.run();
@@ -231,12 +227,12 @@ public final class WatchEngine {
     }
 
     /** Returns how many events all turns have sent. */
-    public long sentEvents() {
+    long sentEvents() {
         return sentEvents;
     }
 
     /** Returns the current values of the gauges. */
-    public Gauges gauges() {
+    Gauges gauges() {
         return registry.gauges(feed.recent.eventsAfter(feed.dispatched()));
     }
 

@@ -6,12 +6,9 @@ import dev.pharos.kvstore.model.ChangeBatch.ChangeBatchListener;
 import dev.pharos.kvstore.model.EventHistory;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.watch.ChangeBatchQueue.PendingBatches;
-import dev.pharos.kvstore.watch.protocol.OpenWatches;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
-import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
-import dev.pharos.kvstore.watch.protocol.WatchSink;
-import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -376,5 +373,37 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
         static long timeout(boolean moreToDo, long nanosToDeadline) {
             return moreToDo ? 0 : Math.min(Math.max(nanosToDeadline, 0), TimeUnit.HOURS.toNanos(1));
         }
+    }
+
+    /**
+     * The watches of one stream at one moment.
+     *
+     * @param address empty for a stream inside the server
+     * @param keys the first key of each watch
+     */
+    public record OpenWatches(Tenant tenant, String address, List<Bytes> keys) {}
+
+    /** Receives watch metrics when they change. Called on the hub's thread; must not block. */
+    public interface WatchMetricsListener {
+        WatchMetricsListener NONE = new WatchMetricsListener() {
+            @Override
+            public void eventsSent(long more) {}
+
+            @Override
+            public void gauges(Gauges now) {}
+        };
+
+        /** Events were sent; each one counts once per watcher. */
+        void eventsSent(long more);
+
+        void gauges(Gauges now);
+
+        /**
+         * The current number of streams, watchers and events.
+         *
+         * @param slowWatchers watchers that haven't received all their events yet
+         * @param pendingEvents events that the hub has received but not dispatched
+         */
+        record Gauges(int streams, int watchers, int slowWatchers, long pendingEvents) {}
     }
 }

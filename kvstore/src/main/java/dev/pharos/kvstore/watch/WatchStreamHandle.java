@@ -1,9 +1,6 @@
 package dev.pharos.kvstore.watch;
 
-import dev.pharos.kvstore.watch.protocol.WatchMessage;
-import dev.pharos.kvstore.watch.protocol.WatchSink;
-import dev.pharos.kvstore.watch.protocol.WatchSpec;
-import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions;
 import dev.pharos.wire.error.EtcdError;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;

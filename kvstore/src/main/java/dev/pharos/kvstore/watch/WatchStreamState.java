@@ -1,8 +1,6 @@
 package dev.pharos.kvstore.watch;
 
-import dev.pharos.kvstore.watch.protocol.WatchMessage;
-import dev.pharos.kvstore.watch.protocol.WatchSink;
-import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions;
 import dev.pharos.wire.internal.Tenant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One client's watch stream: its watchers, their groups and the pending responses. Owned by the hub's thread. */
-public final class WatchStreamState {
+final class WatchStreamState {
     final WatchSink sink;
     final WatchStreamOptions options;
 

@@ -1,8 +1,8 @@
 package dev.pharos.kvstore.watch;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.kvstore.watch.protocol.EncodedEvents;
-import dev.pharos.kvstore.watch.protocol.WatchFlag;
+import dev.pharos.kvstore.watch.WatchMessage.EncodedEvents;
+import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.watch;
 
-import dev.pharos.kvstore.watch.protocol.WatchFlag;
+import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

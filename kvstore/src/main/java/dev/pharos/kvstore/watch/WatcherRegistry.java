@@ -3,11 +3,10 @@ package dev.pharos.kvstore.watch;
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.model.PrefixMap;
 import dev.pharos.kvstore.watch.IntervalTree.CompactLists;
-import dev.pharos.kvstore.watch.protocol.OpenWatches;
-import dev.pharos.kvstore.watch.protocol.WatchFlag;
-import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
-import dev.pharos.kvstore.watch.protocol.WatchSink;
-import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.kvstore.watch.WatchHub.OpenWatches;
+import dev.pharos.kvstore.watch.WatchHub.WatchMetricsListener;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions;
+import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -184,21 +183,21 @@ final class WatcherRegistry {
     }
 
     /**
-     * Finds all items whose range contains a key: single keys with a hash table, other ranges with an interval tree. The
-     * cost depends on the number of matches, not on the size of the index. Not thread-safe.
+     * Finds all items whose range contains a key: single keys with a hash table, other ranges with an interval tree.
+     * The cost depends on the number of matches, not on the size of the index. Not thread-safe.
      *
-     * <p>Clients choose the keys, so hash collisions can be intentional. {@code HashMap} handles them, because the keys are
-     * comparable.
+     * <p>Clients choose the keys, so hash collisions can be intentional. {@code HashMap} handles them, because the keys
+     * are comparable.
      */
     static final class RangeIndex<T extends RangeItem> {
         private final Map<Bytes, List<T>> singles = new HashMap<>();
         private final IntervalTree<T> ranges;
 
-        public RangeIndex(RandomGenerator random) {
+        RangeIndex(RandomGenerator random) {
             ranges = new IntervalTree<>(random);
         }
 
-        public void add(T item) {
+        void add(T item) {
             if (item.range().isSingle()) {
                 singles.merge(item.range().key(), List.of(item), (items, added) -> CompactLists.with(items, item));
             } else {
@@ -207,7 +206,7 @@ final class WatcherRegistry {
         }
 
         /** Removes an item, if it is present. */
-        public void remove(T item) {
+        void remove(T item) {
             if (item.range().isSingle()) {
                 singles.computeIfPresent(item.range().key(), (key, items) -> CompactLists.without(items, item));
             } else {
@@ -216,12 +215,12 @@ final class WatcherRegistry {
         }
 
         /** Returns the items with exactly this range. The list is valid until the next change. */
-        public List<T> itemsOf(KeyRange range) {
+        List<T> itemsOf(KeyRange range) {
             return range.isSingle() ? singles.getOrDefault(range.key(), List.of()) : ranges.itemsOf(range);
         }
 
         /** Calls the visitor for each item whose range contains the key. The visitor must not change the index. */
-        public void match(Bytes key, Consumer<? super T> visitor) {
+        void match(Bytes key, Consumer<? super T> visitor) {
             List<T> items = singles.get(key);
             if (items != null) {
                 items.forEach(visitor);
@@ -230,11 +229,11 @@ final class WatcherRegistry {
         }
 
         /** Whether an item that isn't a single key contains this key. */
-        public boolean hasRangeWith(Bytes key) {
+        boolean hasRangeWith(Bytes key) {
             return ranges.covers(key);
         }
 
-        public boolean isEmpty() {
+        boolean isEmpty() {
             return singles.isEmpty() && ranges.isEmpty();
         }
     }

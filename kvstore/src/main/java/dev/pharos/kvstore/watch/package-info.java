@@ -1,6 +1,5 @@
 /**
- * The entry point of the watch engine: {@link dev.pharos.kvstore.watch.WatchHub} with its thread, and the handles to
- * its streams.
+ * The entry point of the watch engine: {@link WatchHub} with its thread, and the handles to its streams.
  *
  * <pre>
  *  apply thread ---> [change queue] --+

@@ -17,7 +17,8 @@ public final class CrashingInstallProcess {
 
     public static void main(String[] arguments) throws IOException {
         String last = arguments[2];
-        Failpoint.find(last).ifPresent(point -> point.enable(() -> Runtime.getRuntime().halt(STATUS_OF_PANIC)));
+        Failpoint.find(last)
+                .ifPresent(point -> point.enable(() -> Runtime.getRuntime().halt(STATUS_OF_PANIC)));
         Payload message = Payload.wrap(Files.readAllBytes(Path.of(arguments[1])));
         MemberUnderTest member = MemberUnderTest.start(Path.of(arguments[0]), step -> {
             if (step.name().equals(last)) {

@@ -6,9 +6,9 @@ import static dev.pharos.kvstore.validation.TestRequests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.watch.RecordingSink;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions;
+import dev.pharos.kvstore.watch.WatchSpec;
 import dev.pharos.kvstore.watch.WatchStreamHandle;
-import dev.pharos.kvstore.watch.protocol.WatchSpec;
-import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.value.KeyRange;

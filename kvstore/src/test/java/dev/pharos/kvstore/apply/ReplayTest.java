@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
-import dev.pharos.kvstore.lease.StoredLease;
+import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import dev.pharos.kvstore.mvcc.KeyValueHash;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Membership;

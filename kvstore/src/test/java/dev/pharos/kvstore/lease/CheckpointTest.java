@@ -3,6 +3,7 @@ package dev.pharos.kvstore.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

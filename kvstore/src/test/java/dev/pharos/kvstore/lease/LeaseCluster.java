@@ -2,6 +2,7 @@ package dev.pharos.kvstore.lease;
 
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.RemainingTtl;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

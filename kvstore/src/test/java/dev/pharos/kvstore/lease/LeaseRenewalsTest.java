@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.RemainingTtl;
+import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import dev.pharos.kvstore.lease.LeaseStore.TimeToLive;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseRenewalResult;
+import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import dev.pharos.kvstore.lease.LeaseStore.TimeToLive;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.lease;
 
+import dev.pharos.kvstore.lease.LeaseStore.RemainingTtl;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
 import java.util.ArrayDeque;

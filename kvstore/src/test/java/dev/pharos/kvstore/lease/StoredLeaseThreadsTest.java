@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
+import dev.pharos.kvstore.lease.LeaseStore.RemainingTtl;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;

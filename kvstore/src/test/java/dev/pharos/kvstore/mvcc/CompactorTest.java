@@ -11,7 +11,6 @@ import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.mvcc.MvccStore.LeaseAttachmentListener;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;

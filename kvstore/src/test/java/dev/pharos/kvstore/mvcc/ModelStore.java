@@ -13,8 +13,6 @@ import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import dev.pharos.kvstore.model.RangeQuery.SortOrder;
 import dev.pharos.kvstore.model.RangeQuery.SortTarget;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;

@@ -15,7 +15,6 @@ import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
 import dev.pharos.kvstore.mvcc.RangeReader.RangeSize;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;

@@ -8,8 +8,6 @@ import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
-import dev.pharos.kvstore.mvcc.record.HistoryRow;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import dev.pharos.wire.value.Bytes;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -14,7 +14,6 @@ import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.mvcc.MvccStore.LeaseAttachmentListener;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;

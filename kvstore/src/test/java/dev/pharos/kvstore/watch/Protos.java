@@ -1,8 +1,7 @@
 package dev.pharos.kvstore.watch;
 
 import dev.pharos.kvstore.model.Event;
-import dev.pharos.kvstore.watch.protocol.WatchFlag;
-import dev.pharos.kvstore.watch.protocol.WatchSpec;
+import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.pharos.wire.proto.mvccpb.Event.EventType;

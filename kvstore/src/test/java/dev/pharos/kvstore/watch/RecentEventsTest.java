@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.watch.MemoryHistory.Change;
 import dev.pharos.kvstore.watch.RecentEvents.EventSpan;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;
+import dev.pharos.kvstore.watch.WatchHubOptions.ReadLimit;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

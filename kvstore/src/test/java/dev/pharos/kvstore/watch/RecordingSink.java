@@ -1,9 +1,7 @@
 package dev.pharos.kvstore.watch;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
-import dev.pharos.kvstore.watch.protocol.WatchMessage;
-import dev.pharos.kvstore.watch.protocol.WatchSink;
+import dev.pharos.kvstore.watch.WatchMessage.ResponseOrigin;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import java.util.ArrayList;

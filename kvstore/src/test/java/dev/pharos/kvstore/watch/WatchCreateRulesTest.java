@@ -7,11 +7,9 @@ import static dev.pharos.kvstore.watch.WatchEngineHarness.withId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.watch.WatchEngineHarness.Client;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions.WatchLimits;
-import dev.pharos.kvstore.watch.protocol.WatchSpec;
-import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
-import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchLimits;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions.LeaderRequirement;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.internal.WatchCancelReason;

@@ -6,9 +6,8 @@ import static dev.pharos.kvstore.watch.WatchEngineHarness.since;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.watch.WatchEngineHarness.Client;
-import dev.pharos.kvstore.watch.protocol.WatchFlag;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;
+import dev.pharos.kvstore.watch.WatchHubOptions.ReadLimit;
+import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,8 +5,7 @@ import static dev.pharos.kvstore.watch.WatchEngineHarness.since;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.watch.WatchEngineHarness.Client;
-import dev.pharos.kvstore.watch.protocol.WatchFlag;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
+import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import java.time.Duration;
 import java.util.List;

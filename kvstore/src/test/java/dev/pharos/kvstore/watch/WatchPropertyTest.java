@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.watch.MemoryHistory.Change;
 import dev.pharos.kvstore.watch.WatchEngineHarness.Client;
+import dev.pharos.kvstore.watch.WatchHubOptions.ReadLimit;
+import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import dev.pharos.kvstore.watch.WatchValidator.Watched;
-import dev.pharos.kvstore.watch.protocol.WatchFlag;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;
-import dev.pharos.kvstore.watch.protocol.WatchSpec;
 import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.value.Bytes;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.watch.MemoryHistory.Change;
 import dev.pharos.kvstore.watch.WatchEngineHarness.Client;
+import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import dev.pharos.kvstore.watch.WatchValidator.Watched;
-import dev.pharos.kvstore.watch.protocol.WatchFlag;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;

@@ -28,8 +28,8 @@ public final class Invariant {
     }
 
     /**
-     * Thrown when an {@link Invariant} is violated, which is a bug. Don't catch it to continue, only to stop the member and
-     * report the message.
+     * Thrown when an {@link Invariant} is violated, which is a bug. Don't catch it to continue, only to stop the member
+     * and report the message.
      */
     public static final class InvariantViolationException extends RuntimeException {
         private static final long serialVersionUID = 1L;

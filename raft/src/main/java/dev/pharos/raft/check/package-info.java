@@ -1,6 +1,6 @@
 /**
- * Assertions that stay enabled in production: {@link dev.pharos.raft.check.Invariant} for conditions that must hold,
- * {@link dev.pharos.raft.check.OwnerThread} for objects that only one thread may use.
+ * Assertions that stay enabled in production: {@link Invariant} for conditions that must hold, {@link OwnerThread} for
+ * objects that only one thread may use.
  *
  * <p>Threads: any; an {@code OwnerThread} belongs to the object that it guards.
  */

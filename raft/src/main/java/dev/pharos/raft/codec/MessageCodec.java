@@ -111,8 +111,6 @@ public final class MessageCodec {
     private static final class MessageFieldMapper implements Handler<MessageFields> {
         static final MessageFieldMapper OF = new MessageFieldMapper();
 
-        private MessageFieldMapper() {}
-
         @Override
         public MessageFields onAppend(Append append) {
             MessageFields fields = fields(MessageType.APPEND, append.envelope());

@@ -47,7 +47,7 @@ public final class ProtoReader {
     }
 
     /** Returns whether the current field is length-delimited: text, bytes, a message or packed numbers. */
-    public boolean isBytes() {
+    boolean isBytes() {
         return wireType == ProtoWriter.BYTES;
     }
 
@@ -56,7 +56,7 @@ public final class ProtoReader {
         return varint();
     }
 
-    public boolean bool() {
+    boolean bool() {
         return uint64() != 0;
     }
 
@@ -69,7 +69,7 @@ public final class ProtoReader {
         return (int) value;
     }
 
-    public Payload payload() {
+    Payload payload() {
         int length = length();
         position += length;
         return Payload.wrap(Arrays.copyOfRange(bytes, position - length, position));

@@ -24,7 +24,7 @@ public final class ProtoWriter {
         this.buffer = new byte[capacity];
     }
 
-    public static int varintSize(long value) {
+    static int varintSize(long value) {
         return (63 - Long.numberOfLeadingZeros(value | 1)) / 7 + 1;
     }
 
@@ -34,7 +34,7 @@ public final class ProtoWriter {
     }
 
     /** Returns the encoded size of a bytes field whose number is below 16. */
-    public static int fieldSize(Payload value) {
+    static int fieldSize(Payload value) {
         return 1 + varintSize(value.size()) + value.size();
     }
 
@@ -43,11 +43,11 @@ public final class ProtoWriter {
         varint(value);
     }
 
-    public void bool(int field, boolean value) {
+    void bool(int field, boolean value) {
         uint64(field, value ? 1 : 0);
     }
 
-    public void bytes(int field, Payload value) {
+    void bytes(int field, Payload value) {
         begin(field, value.size());
         bytes(value.array(), 0, value.size());
     }
@@ -63,7 +63,7 @@ public final class ProtoWriter {
         varint(length);
     }
 
-    public void varint(long value) {
+    void varint(long value) {
         ensure(10);
         long rest = value;
         while ((rest & ~0x7FL) != 0) {

@@ -205,17 +205,17 @@ final class Follower extends RaftRole {
         }
 
         /**
-         * Returns whether the state machine lags so far behind that no more entries may be accepted. They are treated as
-         * lost, and the leader sends them again after a later heartbeat. Only committed entries count: they will be applied
-         * in any case, while uncommitted ones may need further entries to become committed.
+         * Returns whether the state machine lags so far behind that no more entries may be accepted. They are treated
+         * as lost, and the leader sends them again after a later heartbeat. Only committed entries count: they will be
+         * applied in any case, while uncommitted ones may need further entries to become committed.
          */
         private boolean isFull() {
             return log.unappliedBytes() > state.options.flow().maxUnappliedBytes();
         }
 
         /**
-         * Returns whether a correct leader can have sent this: indexes are consecutive, terms never decrease, and none is
-         * above the leader's own.
+         * Returns whether a correct leader can have sent this: indexes are consecutive, terms never decrease, and none
+         * is above the leader's own.
          */
         private static boolean isPossible(Append append) {
             EntryId before = append.previous();

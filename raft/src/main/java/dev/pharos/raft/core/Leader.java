@@ -340,8 +340,8 @@ final class Leader extends RaftRole {
     }
 
     /**
-     * A leadership transfer to a chosen member (thesis 3.10). Meanwhile the leader accepts no proposals, so that the target
-     * can catch up. The transfer is abandoned if it takes longer than an election timeout.
+     * A leadership transfer to a chosen member (thesis 3.10). Meanwhile the leader accepts no proposals, so that the
+     * target can catch up. The transfer is abandoned if it takes longer than an election timeout.
      */
     private static final class LeaderTransferState {
         private final CoreState state;
@@ -368,7 +368,9 @@ final class Leader extends RaftRole {
             return lastTarget;
         }
 
-        /** Starts a transfer and restarts the election timeout. Returns false if this transfer is already in progress. */
+        /**
+         * Starts a transfer and restarts the election timeout. Returns false if this transfer is already in progress.
+         */
         boolean begin(long member) {
             if (member == target) {
                 return false;

@@ -57,37 +57,37 @@ public final class Progress {
         this.inflight = new InflightWindow(flow.maxInflightMessages(), flow.maxInflightBytes());
     }
 
-    public ProgressMode mode() {
+    ProgressMode mode() {
         return mode;
     }
 
-    public long match() {
+    long match() {
         return match;
     }
 
-    public long next() {
+    long next() {
         return next;
     }
 
     /** Returns the index of the snapshot that is being sent, or 0 if the mode isn't SNAPSHOT. */
-    public long pendingSnapshot() {
+    long pendingSnapshot() {
         return mode == ProgressMode.SNAPSHOT ? lastSnapshot : 0;
     }
 
-    public int appendsUnderWay() {
+    int appendsUnderWay() {
         return inflight.size();
     }
 
-    public long answeredRound() {
+    long answeredRound() {
         return answeredRound;
     }
 
-    public boolean isRecentlyActive() {
+    boolean isRecentlyActive() {
         return recentlyActive;
     }
 
     /** Returns whether the member has responded during the last election timeout or the one before. */
-    public boolean isWithinReach() {
+    boolean isWithinReach() {
         return silentChecks <= 1;
     }
 
@@ -103,7 +103,7 @@ public final class Progress {
                 : OptionalLong.empty();
     }
 
-    public void heard() {
+    void heard() {
         recentlyActive = true;
         silentChecks = 0;
     }
@@ -116,13 +116,13 @@ public final class Progress {
     /**
      * Called if there is no suitable snapshot for the member yet. The leader tries again when it hears from the member.
      */
-    public void snapshotMissing() {
+    void snapshotMissing() {
         probe();
         awaitingAnswer = true;
     }
 
     /** Returns whether the next append may be sent now, with or without entries. */
-    public boolean maySend() {
+    boolean maySend() {
         if (recalling) {
             return false;
         }
@@ -138,7 +138,7 @@ public final class Progress {
      * follows a lost append. The latter is sent even if the window is full. Otherwise, if all appends were lost, the
      * window would stay full for ever.
      */
-    public boolean needsEmptyAppend(long committed) {
+    boolean needsEmptyAppend(long committed) {
         if (recalling) {
             return false;
         }
@@ -150,17 +150,17 @@ public final class Progress {
     }
 
     /** Sets how much may be read from disk until the next grant. What was read beyond the last grant is subtracted. */
-    public void grantRecalls(long effort) {
+    void grantRecalls(long effort) {
         recallsGranted = Math.min(recallsGranted, 0) + effort;
     }
 
     /** Returns whether entries may be read from disk before the next grant. */
-    public boolean mayRecall() {
+    boolean mayRecall() {
         return recallsGranted > 0;
     }
 
     /** Called when the next entries are being read from disk. */
-    public void startDiskRead() {
+    void startDiskRead() {
         Invariant.check(maySend() && mayRecall(), "entries are read when they may be sent", next);
         recalling = true;
     }
@@ -170,13 +170,13 @@ public final class Progress {
      *
      * @param effort how much was read, or 0
      */
-    public void recalled(long effort) {
+    void recalled(long effort) {
         recalling = false;
         recallsGranted -= effort;
     }
 
     /** Called when an append with {@code count} entries from {@code next} on was sent. */
-    public void sent(int count, long bytes, long commit) {
+    void sent(int count, long bytes, long commit) {
         Invariant.check(count == 0 || maySend(), "entries are sent only when they may be", next);
         nudged = false;
         commitSent = Math.max(commitSent, commit);
@@ -193,7 +193,7 @@ public final class Progress {
      *
      * @param firstHeld the first entry that the leader can still send
      */
-    public void accepted(long index, long firstHeld) {
+    void accepted(long index, long firstHeld) {
         boolean news = index > match;
         match = Math.max(match, index);
         next = Math.max(next, index + 1);
@@ -217,7 +217,7 @@ public final class Progress {
      *
      * @param meeting the last index at which the two logs can agree
      */
-    public void rejected(long refused, long meeting) {
+    void rejected(long refused, long meeting) {
         if (mode == ProgressMode.REPLICATE) {
             if (refused > match) {
                 probe();
@@ -232,7 +232,7 @@ public final class Progress {
      * Called when the member has answered the heartbeats of {@code round}. A lost probe may then be repeated, and a
      * lost append is detected.
      */
-    public void answeredHeartbeat(long round, long lastIndex) {
+    void answeredHeartbeat(long round, long lastIndex) {
         heard();
         answeredRound = Math.max(answeredRound, round);
         awaitingAnswer = false;
@@ -242,19 +242,19 @@ public final class Progress {
     }
 
     /** Called when messages to the member may have been lost. */
-    public void unreachable() {
+    void unreachable() {
         if (mode == ProgressMode.REPLICATE) {
             probe();
         }
     }
 
-    public void snapshotSent(long index) {
+    void snapshotSent(long index) {
         become(ProgressMode.SNAPSHOT);
         lastSnapshot = index;
     }
 
     /** Called when the snapshot has arrived. The entries after it are sent as soon as the member responds. */
-    public void snapshotDelivered() {
+    void snapshotDelivered() {
         if (mode == ProgressMode.SNAPSHOT) {
             probe();
             next = Math.max(next, lastSnapshot + 1);
@@ -262,7 +262,7 @@ public final class Progress {
         }
     }
 
-    public void snapshotFailed() {
+    void snapshotFailed() {
         if (mode == ProgressMode.SNAPSHOT) {
             lastSnapshot = 0;
             probe();

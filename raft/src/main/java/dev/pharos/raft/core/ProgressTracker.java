@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replication progress of all other members, and what a quorum has reached. Owned by the leader; not thread-safe.
  */
-public final class ProgressTracker {
+final class ProgressTracker {
     private final long self;
     private final RaftOptions.Flow flow;
     private final Map<Long, Progress> others = new TreeMap<>(Long::compareUnsigned);
     private Quorum quorum;
 
-    public ProgressTracker(long self, Membership membership, long lastIndex, RaftOptions.Flow flow) {
+    ProgressTracker(long self, Membership membership, long lastIndex, RaftOptions.Flow flow) {
         this.self = self;
         this.flow = flow;
         this.quorum = new Quorum(membership);
@@ -30,7 +30,7 @@ public final class ProgressTracker {
     }
 
     /** Adopts a new membership: keeps the progress of remaining members, adds new ones and removes the others. */
-    public void changeTo(Membership membership, long lastIndex) {
+    void changeTo(Membership membership, long lastIndex) {
         quorum = new Quorum(membership);
         MemberSet members = membership.members();
         others.keySet().removeIf(member -> !members.contains(member));
@@ -46,11 +46,12 @@ public final class ProgressTracker {
         }
     }
 
-    public @Nullable Progress of(long member) {
+    @Nullable
+    Progress of(long member) {
         return others.get(member);
     }
 
-    public void forEach(ObjLongConsumer<Progress> action) {
+    void forEach(ObjLongConsumer<Progress> action) {
         others.forEach((member, progress) -> action.accept(progress, member));
     }
 
@@ -59,7 +60,7 @@ public final class ProgressTracker {
      *
      * @param own the index that this member itself has persisted
      */
-    public long matchedByQuorum(long own) {
+    long matchedByQuorum(long own) {
         return quorum.reached(member -> member == self ? own : match(member));
     }
 
@@ -68,12 +69,12 @@ public final class ProgressTracker {
      *
      * @param own the current round of this member itself
      */
-    public long roundAnsweredByQuorum(long own) {
+    long roundAnsweredByQuorum(long own) {
         return quorum.reached(member -> member == self ? own : progress(member).answeredRound());
     }
 
     /** Returns whether a quorum has responded since the last call. */
-    public boolean checkQuorumActive() {
+    boolean checkQuorumActive() {
         long active =
                 quorum.reached(member -> member == self || progress(member).isRecentlyActive() ? 1 : 0);
         others.values().forEach(Progress::forgetActivity);
@@ -81,7 +82,7 @@ public final class ProgressTracker {
     }
 
     /** Returns the first entry that any member will need, ignoring those that have been silent for minutes. */
-    public OptionalLong neededFrom() {
+    OptionalLong neededFrom() {
         long needed = Long.MAX_VALUE;
         for (Progress progress : others.values()) {
             needed = Math.min(needed, progress.needs().orElse(Long.MAX_VALUE));

@@ -308,8 +308,8 @@ public final class RaftCore {
     }
 
     /**
-     * The rules for terms that apply in every role (Raft 5.1), including those of pre-vote and of the quorum check (thesis
-     * 4.2.3, 9.6).
+     * The rules for terms that apply in every role (Raft 5.1), including those of pre-vote and of the quorum check
+     * (thesis 4.2.3, 9.6).
      */
     private static final class TermFilter {
         /** Far higher than elections can reach, with room for as many more. */
@@ -339,7 +339,9 @@ public final class RaftCore {
             if (outsideTerms || message.term() == 0) {
                 return outsideTerms && message.term() == 0 ? Decision.IN : impossible(message);
             }
-            if (message instanceof VoteRequest request && request.kind() != VoteKind.TRANSFER && state.isBoundByLease()) {
+            if (message instanceof VoteRequest request
+                    && request.kind() != VoteKind.TRANSFER
+                    && state.isBoundByLease()) {
                 return Decision.NONE;
             }
             long term = state.vote.term();
@@ -398,8 +400,8 @@ public final class RaftCore {
     }
 
     /**
-     * Builds the next {@link Ready}. Everything that isn't on disk yet becomes a write. Each message is sent immediately or
-     * after that write, depending on what it promises.
+     * Builds the next {@link Ready}. Everything that isn't on disk yet becomes a write. Each message is sent
+     * immediately or after that write, depending on what it promises.
      */
     private static final class ReadyBuilder {
         private final CoreState state;
@@ -431,7 +433,8 @@ public final class RaftCore {
             Optional<Snapshot> restore = log.takeRestore();
             List<Entry> committed = log.takeCommitted(state.options.flow().maxApplyingBytes());
             Outbox outbox = state.outbox;
-            return new Ready(write, now, restore, committed, outbox.takeReads(), outbox.takeRecalls(), outbox.takeEvents());
+            return new Ready(
+                    write, now, restore, committed, outbox.takeReads(), outbox.takeRecalls(), outbox.takeEvents());
         }
 
         private Write handOut(

@@ -27,6 +27,6 @@ public record RaftStatus(
 
     /** A leader's view of the other members; empty if this member doesn't lead. */
     public record Peers(List<Peer> peers, long transferTarget) {
-        public static final Peers NONE = new Peers(List.of(), 0);
+        static final Peers NONE = new Peers(List.of(), 0);
     }
 }

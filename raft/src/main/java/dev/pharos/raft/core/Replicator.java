@@ -143,10 +143,11 @@ final class Replicator {
     }
 
     /**
-     * Limits how much each lagging member may be sent from disk between two ticks. While entries are being committed, the
-     * limit is a quarter more than their average volume, or what remains of four full messages, whichever is larger. So the
-     * member catches up, and most of the shared resources stay available to the other members. If nothing was committed for
-     * an election timeout, there is no limit, because the group may be waiting for this very member.
+     * Limits how much each lagging member may be sent from disk between two ticks. While entries are being committed,
+     * the limit is a quarter more than their average volume, or what remains of four full messages, whichever is
+     * larger. So the member catches up, and most of the shared resources stay available to the other members. If
+     * nothing was committed for an election timeout, there is no limit, because the group may be waiting for this very
+     * member.
      */
     static final class CatchUpRateLimiter {
         private static final int ENOUGH_MESSAGES_PER_TICK = 4;

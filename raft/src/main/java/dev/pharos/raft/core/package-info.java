@@ -1,7 +1,6 @@
 /**
- * The Raft protocol as a pure state machine. Inputs go into {@link dev.pharos.raft.core.RaftCore}. Its only output is a
- * {@link dev.pharos.raft.core.Ready}, which says what to write, what to send before and after the write, what to apply,
- * and which reads may be answered.
+ * The Raft protocol as a pure state machine. Inputs go into {@link RaftCore}. Its only output is a {@link Ready}, which
+ * says what to write, what to send before and after the write, what to apply, and which reads may be answered.
  *
  * <pre>
  *                  election timeout            a majority would vote

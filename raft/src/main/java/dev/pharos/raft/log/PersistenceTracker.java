@@ -52,7 +52,7 @@ public final class PersistenceTracker {
         return persistedState;
     }
 
-    public long handedOutIndex() {
+    long handedOutIndex() {
         return handedOutIndex;
     }
 

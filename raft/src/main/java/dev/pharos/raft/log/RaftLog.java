@@ -335,8 +335,8 @@ public final class RaftLog {
     }
 
     /**
-     * The terms of the positions up to the base, whose entries are no longer in memory. It goes back as far as the log on
-     * disk, which still has the entries after the first position.
+     * The terms of the positions up to the base, whose entries are no longer in memory. It goes back as far as the log
+     * on disk, which still has the entries after the first position.
      */
     static final class TermHistory {
         /** Maps the first index of each run of equal terms to the term. */
@@ -388,8 +388,8 @@ public final class RaftLog {
         }
 
         /**
-         * Returns the entries that can be read from disk after this known position before the base, up to the next change
-         * of term.
+         * Returns the entries that can be read from disk after this known position before the base, up to the next
+         * change of term.
          */
         EntrySpan behind(EntryId position) {
             long next = position.index() + 1;
@@ -399,8 +399,8 @@ public final class RaftLog {
     }
 
     /**
-     * A ring buffer of consecutive entries after a base index. Entries are appended at the end, removed from both ends, and
-     * read by index, each in constant time.
+     * A ring buffer of consecutive entries after a base index. Entries are appended at the end, removed from both ends,
+     * and read by index, each in constant time.
      */
     static final class EntryWindow {
         private static final int INITIAL_CAPACITY = 64;
@@ -480,8 +480,8 @@ public final class RaftLog {
         }
 
         /**
-         * Returns the entries from {@code first} to {@code last}, or fewer if they exceed {@code maxBytes}, but at least
-         * one.
+         * Returns the entries from {@code first} to {@code last}, or fewer if they exceed {@code maxBytes}, but at
+         * least one.
          */
         List<Entry> slice(long first, long last, long maxBytes) {
             if (first > last) {

@@ -164,16 +164,18 @@ public final class RaftNodeBuilder<R> {
     }
 
     /**
-     * Creates the first entries of a new group: one membership change for each founding member. They are the same on all
-     * founding members, have term 1 and are committed from the start. A member that joins later receives these entries, or
-     * a snapshot, from the leader.
+     * Creates the first entries of a new group: one membership change for each founding member. They are the same on
+     * all founding members, have term 1 and are committed from the start. A member that joins later receives these
+     * entries, or a snapshot, from the leader.
      */
     private static final class GroupBootstrap {
         private static final long FIRST_TERM = 1;
 
         private GroupBootstrap() {}
 
-        /** Adds the founding entries to a log that doesn't have all of them, because it is new or was torn by a crash. */
+        /**
+         * Adds the founding entries to a log that doesn't have all of them, because it is new or was torn by a crash.
+         */
         static RecoveredLog foundIn(RecoveredLog log, List<MembershipChange> founders) {
             if (founders.isEmpty() || isFounded(log)) {
                 return log;
@@ -193,8 +195,8 @@ public final class RaftNodeBuilder<R> {
         }
 
         /**
-         * The founding entries are one write that ends with its commit index. Before it is complete, the member has sent no
-         * messages.
+         * The founding entries are one write that ends with its commit index. Before it is complete, the member has
+         * sent no messages.
          */
         private static boolean isFounded(RecoveredLog log) {
             HardState state = log.hardState();

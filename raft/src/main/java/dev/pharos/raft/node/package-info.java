@@ -1,5 +1,5 @@
 /**
- * A running member: {@link dev.pharos.raft.node.RaftNode} and the four actors behind it.
+ * A running member: {@link RaftNode} and the four actors behind it.
  *
  * <pre>
  *  callers, peers ---> [mailbox] ---> RaftLoop ---> Transport (messages that needn't wait for the disk)
@@ -13,7 +13,7 @@
  * </pre>
  *
  * <p>An actor processes the work in its mailbox and returns. Any thread may run it: in a running member, one of the
- * four threads of an {@link dev.pharos.raft.node.ActorPool}, and in a simulation a scheduler.
+ * four threads of an {@link ActorPool}, and in a simulation a scheduler.
  *
  * <p>Threads: {@code raft-worker-N}. The loop owns the core, the writer the log and the applier the state machine; the
  * reader reads earlier entries from disk. Snapshots are saved and loaded on an executor.

@@ -48,8 +48,8 @@ public final class Quorum {
         }
 
         /**
-         * Returns the largest value that more than half of the voters have reached. An empty set has reached every value,
-         * so that it never holds back the other half of a joint configuration.
+         * Returns the largest value that more than half of the voters have reached. An empty set has reached every
+         * value, so that it never holds back the other half of a joint configuration.
          */
         long reached(LongUnaryOperator valueOf) {
             int size = voters.size();
@@ -94,7 +94,9 @@ public final class Quorum {
         LOST
     }
 
-    /** The responses that a candidate has received so far. Only the first response of a voter counts. Not thread-safe. */
+    /**
+     * The responses that a candidate has received so far. Only the first response of a voter counts. Not thread-safe.
+     */
     public static final class VoteTally {
         enum Ballot {
             GRANTED,

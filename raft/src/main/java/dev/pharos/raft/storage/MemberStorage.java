@@ -98,10 +98,8 @@ public final class MemberStorage implements AutoCloseable {
 
     /** Reads the identity at the start of a log without opening the log. */
     private static final class WalHeaderReader {
-        private WalHeaderReader() {}
-
         /** Returns the member and the cluster that the log belongs to, or empty if there is no log. */
-        public static Optional<LogIdentity> identity(Disk disk) {
+        static Optional<LogIdentity> identity(Disk disk) {
             List<SegmentName> segments = SegmentFinder.find(disk);
             return segments.isEmpty() ? Optional.empty() : Optional.of(identity(disk, segments.get(0)));
         }

@@ -161,12 +161,12 @@ public final class RecordReader {
     }
 
     /** Returns where the last valid record ends. */
-    public long end() {
+    long end() {
         return end;
     }
 
     /** Returns the checksum up to the last valid record. */
-    public int crc() {
+    int crc() {
         return validCrc;
     }
 
@@ -186,7 +186,7 @@ public final class RecordReader {
     }
 
     /** Returns the damage. Only valid after {@link Step#DAMAGED}. */
-    public DamagedRecord damage() {
+    DamagedRecord damage() {
         if (damage == null) {
             throw new IllegalStateException("nothing is damaged");
         }
@@ -210,8 +210,8 @@ public final class RecordReader {
     }
 
     /**
-     * Describes why no record could be read at {@code start}. {@code end} is where the record would end according to its
-     * frame, possibly after the end of the file. It is equal to {@code start} if the frame is invalid.
+     * Describes why no record could be read at {@code start}. {@code end} is where the record would end according to
+     * its frame, possibly after the end of the file. It is equal to {@code start} if the frame is invalid.
      */
     record DamagedRecord(long start, long end, String reason) {}
 }

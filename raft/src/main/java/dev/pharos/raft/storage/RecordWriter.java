@@ -23,7 +23,7 @@ import java.nio.ByteOrder;
  *   a length of 0 is the end of the log          crc = CRC-32C over the data of all records so far
  * </pre>
  */
-public final class RecordWriter {
+final class RecordWriter {
     static final int FRAME_BYTES = 8;
 
     private static final int TYPE = 1;
@@ -35,35 +35,35 @@ public final class RecordWriter {
     private final ProtoWriter marker = new ProtoWriter();
     private final RunningCrc crc;
 
-    public RecordWriter(int crc) {
+    RecordWriter(int crc) {
         this.crc = new RunningCrc(crc);
     }
 
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return batch.size() == 0;
     }
 
-    public int size() {
+    int size() {
         return batch.size();
     }
 
     /** Returns the encoded batch without copying it. It is valid until the next change. */
-    public ByteBuffer content() {
+    ByteBuffer content() {
         return ByteBuffer.wrap(batch.array(), 0, batch.size());
     }
 
     /** Removes the batch but keeps the checksum. Also releases the buffer if it is larger than {@code keptBytes}. */
-    public void clear(int keptBytes) {
+    void clear(int keptBytes) {
         batch.clear(keptBytes);
     }
 
     /** Returns the checksum up to the last record that was added. */
-    public int crcSoFar() {
+    int crcSoFar() {
         return crc.value();
     }
 
     /** Adds the record that carries the checksum over into a new segment. */
-    public void crc() {
+    void crc() {
         int start = batch.size();
         batch.zeros(FRAME_BYTES);
         batch.uint64(TYPE, RecordType.CRC.number());
@@ -71,28 +71,28 @@ public final class RecordWriter {
         frame(start);
     }
 
-    public void metadata(LogIdentity identity) {
+    void metadata(LogIdentity identity) {
         int start = begin(RecordType.METADATA, identity.encodedSize());
         int data = batch.size();
         identity.write(batch);
         end(start, data);
     }
 
-    public void entry(Entry entry) {
+    void entry(Entry entry) {
         int start = begin(RecordType.ENTRY, EntryCodec.size(entry));
         int data = batch.size();
         EntryCodec.write(entry, batch);
         end(start, data);
     }
 
-    public void hardState(HardState state) {
+    void hardState(HardState state) {
         int start = begin(RecordType.HARD_STATE, HardStateCodec.size(state));
         int data = batch.size();
         HardStateCodec.write(state, batch);
         end(start, data);
     }
 
-    public void marker(SnapshotMarker snapshot) {
+    void marker(SnapshotMarker snapshot) {
         marker.clear(1 << 10);
         snapshot.write(marker);
         int start = begin(RecordType.MARKER, marker.size());

@@ -7,16 +7,16 @@ import java.util.zip.CRC32C;
  * four bytes are enough to bring it into any state. They are computed by running the register backwards through 32 zero
  * bits from the wanted state, and taking the difference to the initial state. Not thread-safe.
  */
-public final class RunningCrc {
+final class RunningCrc {
     private static final int POLYNOMIAL = 0x82F63B78;
 
     private final CRC32C crc = new CRC32C();
 
-    public RunningCrc(int start) {
+    RunningCrc(int start) {
         startFrom(start);
     }
 
-    public void startFrom(int value) {
+    void startFrom(int value) {
         crc.reset();
         if (value == 0) {
             return;
@@ -32,11 +32,11 @@ public final class RunningCrc {
         }
     }
 
-    public void update(byte[] bytes, int from, int length) {
+    void update(byte[] bytes, int from, int length) {
         crc.update(bytes, from, length);
     }
 
-    public int value() {
+    int value() {
         return (int) crc.getValue();
     }
 }

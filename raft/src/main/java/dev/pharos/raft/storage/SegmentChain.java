@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The segments of a log, oldest first, and which of them contain the snapshot markers. Not thread-safe. */
-public final class SegmentChain {
+final class SegmentChain {
     private final Deque<SegmentName> segments = new ArrayDeque<>();
     private final TreeMap<Long, Long> sequenceByMarker = new TreeMap<>();
 
-    public SegmentChain(Collection<SegmentName> segments) {
+    SegmentChain(Collection<SegmentName> segments) {
         this.segments.addAll(segments);
     }
 
@@ -21,7 +21,7 @@ public final class SegmentChain {
         segments.addLast(segment);
     }
 
-    public SegmentName newest() {
+    SegmentName newest() {
         return segments.getLast();
     }
 
@@ -30,7 +30,7 @@ public final class SegmentChain {
     }
 
     /** Records that the marker of the snapshot at {@code index} is in the segment {@code sequence}. */
-    public void marked(long index, long sequence) {
+    void marked(long index, long sequence) {
         sequenceByMarker.put(index, sequence);
     }
 

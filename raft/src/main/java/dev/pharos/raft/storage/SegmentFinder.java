@@ -28,7 +28,7 @@ public final class SegmentFinder {
     }
 
     /** Deletes segments whose creation was interrupted by a crash. They contain nothing that was acknowledged. */
-    public static void removeUnfinished(Disk disk) {
+    static void removeUnfinished(Disk disk) {
         disk.list().stream().filter(WalDirectory::isUnfinished).forEach(disk::delete);
     }
 }

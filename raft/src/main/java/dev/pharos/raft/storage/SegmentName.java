@@ -11,7 +11,7 @@ public record SegmentName(long sequence, long firstIndex) {
     private static final int LENGTH = DIGITS + 1 + DIGITS + SUFFIX.length();
 
     /** Returns the parsed name, or empty if it isn't that of a segment. */
-    public static Optional<SegmentName> parse(String name) {
+    static Optional<SegmentName> parse(String name) {
         if (name.length() != LENGTH || name.charAt(DIGITS) != '-' || !name.endsWith(SUFFIX)) {
             return Optional.empty();
         }
@@ -25,7 +25,7 @@ public record SegmentName(long sequence, long firstIndex) {
     }
 
     /** Returns all segments in a directory, in no particular order. */
-    public static Stream<SegmentName> on(Disk disk) {
+    static Stream<SegmentName> on(Disk disk) {
         return disk.list().stream().flatMap(name -> parse(name).stream());
     }
 

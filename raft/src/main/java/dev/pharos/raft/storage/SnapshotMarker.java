@@ -10,7 +10,7 @@ import dev.pharos.raft.model.Snapshot;
 /** A record in the log which says that a snapshot file of the state at {@code at} is durable. */
 public record SnapshotMarker(EntryId at, Membership membership) {
     /** The marker at the start of a new log. */
-    public static final SnapshotMarker ZERO = new SnapshotMarker(EntryId.ZERO, Membership.EMPTY);
+    static final SnapshotMarker ZERO = new SnapshotMarker(EntryId.ZERO, Membership.EMPTY);
 
     private static final int INDEX = 1;
     private static final int TERM = 2;

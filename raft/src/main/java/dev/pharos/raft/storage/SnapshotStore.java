@@ -22,8 +22,8 @@ import java.util.zip.CRC32C;
  * delete only snapshots that are older than a durable marker. Then every marker from which the log may be read has its
  * file. Not thread-safe.
  *
- * <p>The files and the log are kept consistent by an order: a snapshot file is durable before its marker is written to the log, and
- * it is deleted only after the log has a newer marker.
+ * <p>The files and the log are kept consistent by an order: a snapshot file is durable before its marker is written to
+ * the log, and it is deleted only after the log has a newer marker.
  */
 public final class SnapshotStore {
     private static final System.Logger LOG = System.getLogger(SnapshotStore.class.getName());
@@ -77,7 +77,7 @@ public final class SnapshotStore {
      * Returns the newest snapshot of {@code markers} whose file can be used, or {@link Snapshot#NONE}. The index
      * decides, because a snapshot of this member may be marked after a newer one was installed.
      */
-    public Snapshot newestUsable(List<EntryId> markers) {
+    Snapshot newestUsable(List<EntryId> markers) {
         return markers.stream()
                 .sorted(NEWEST_FIRST)
                 .flatMap(marker -> load(marker).stream())
@@ -103,7 +103,7 @@ public final class SnapshotStore {
      * Deletes unfinished files and the snapshots without one of the log's {@code markers}. No start uses them, and
      * {@link #keepNewest} must not count them.
      */
-    public void keepMarked(Collection<EntryId> markers) {
+    void keepMarked(Collection<EntryId> markers) {
         for (String name : disk.list()) {
             boolean orphan =
                     SnapshotName.parse(name).filter(at -> !markers.contains(at)).isPresent();
@@ -135,8 +135,6 @@ public final class SnapshotStore {
         private static final int DIGITS = 16;
         private static final int LENGTH = DIGITS + 1 + DIGITS + SUFFIX.length();
 
-        private SnapshotName() {}
-
         static String of(EntryId at) {
             return String.format("%016x-%016x%s", at.term(), at.index(), SUFFIX);
         }
@@ -156,12 +154,12 @@ public final class SnapshotStore {
         }
     }
 
-    /** Encodes and decodes snapshot files: {@code snappb.snapshot}, which contains an encoded snapshot and its checksum. */
+    /**
+     * Encodes and decodes snapshot files: {@code snappb.snapshot}, which contains an encoded snapshot and its checksum.
+     */
     private static final class SnapshotFileCodec {
         private static final int CRC = 1;
         private static final int DATA = 2;
-
-        private SnapshotFileCodec() {}
 
         static ProtoWriter encode(Snapshot snapshot) {
             ProtoWriter data = new ProtoWriter(snapshot.data().size() + 128);

@@ -19,7 +19,7 @@ import java.util.OptionalLong;
  * {@link LaterBatchDetector} must find no later batch. To recognize sectors of which only half was written, the pieces
  * are half a sector long.
  */
-public final class TornWriteDetector {
+final class TornWriteDetector {
     /** Half a sector of 512 bytes. */
     private static final int PIECE_BYTES = 256;
 
@@ -30,13 +30,13 @@ public final class TornWriteDetector {
     private final long size;
     private final byte[] piece = new byte[PIECE_BYTES];
 
-    public TornWriteDetector(DiskFile file) {
+    TornWriteDetector(DiskFile file) {
         this.file = file;
         this.size = file.size();
     }
 
     /** Returns whether a power failure can have caused the damage. */
-    public boolean explains(DamagedRecord damage) {
+    boolean explains(DamagedRecord damage) {
         if (damage.end() == damage.start() || headerDisagrees(damage)) {
             return false;
         }
@@ -56,7 +56,7 @@ public final class TornWriteDetector {
     }
 
     /** Returns whether the log can end at {@code offset}, where a length field of 0 was found. */
-    public boolean explainsZerosAt(long offset) {
+    boolean explainsZerosAt(long offset) {
         if (!isHole(offset)) {
             return false;
         }
@@ -142,9 +142,9 @@ public final class TornWriteDetector {
 
     /**
      * Checks whether the records after a damaged one prove that it had been synced. A batch consists of entries and
-     * markers, followed by at most one hard state, and is synced before anything else is written. So if there are records
-     * after a hard state that follows an entry or marker, everything up to that hard state had been synced, and a power
-     * failure can't have damaged it.
+     * markers, followed by at most one hard state, and is synced before anything else is written. So if there are
+     * records after a hard state that follows an entry or marker, everything up to that hard state had been synced, and
+     * a power failure can't have damaged it.
      */
     private static final class LaterBatchDetector {
         private static final long LENGTH_MASK = 0x00FF_FFFF_FFFF_FFFFL;
@@ -161,7 +161,8 @@ public final class TornWriteDetector {
         }
 
         /**
-         * Returns whether a later batch begins after the record at {@code start}. Uses only the frames to find the records.
+         * Returns whether a later batch begins after the record at {@code start}. Uses only the frames to find the
+         * records.
          */
         boolean followsRecordAt(long start) {
             boolean inSyncedBatch = false;

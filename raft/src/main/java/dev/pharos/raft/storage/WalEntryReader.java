@@ -34,7 +34,7 @@ public final class WalEntryReader implements AutoCloseable {
     private final Disk disk;
     private final Map<Long, Place> places = new LinkedHashMap<>();
 
-    public WalEntryReader(Disk disk) {
+    WalEntryReader(Disk disk) {
         this.disk = disk;
     }
 
@@ -136,8 +136,8 @@ public final class WalEntryReader implements AutoCloseable {
 
         /**
          * Returns the first entries of the span, about {@code maxBytes} at most but at least one. Returns none if they
-         * don't come after the current position. Skips other entries: those that were replaced later, and those that were
-         * read before.
+         * don't come after the current position. Skips other entries: those that were replaced later, and those that
+         * were read before.
          */
         List<Entry> read(EntrySpan span, long maxBytes) {
             List<Entry> read = new ArrayList<>();

@@ -37,7 +37,7 @@ public final class WalRecovery {
     private final SnapshotStore snapshots;
     private final List<SegmentName> segments;
 
-    public WalRecovery(WalDirectory folder, SnapshotStore snapshots) {
+    WalRecovery(WalDirectory folder, SnapshotStore snapshots) {
         this.folder = folder;
         this.disk = folder.disk();
         this.snapshots = snapshots;
@@ -64,7 +64,7 @@ public final class WalRecovery {
     }
 
     /** Reads the log, repairs its end if a crash has torn it, and prepares it for appending. */
-    public RecoveredLog run() {
+    RecoveredLog run() {
         List<EntryId> stored = snapshots.stored();
         EntryId oldest = stored.isEmpty() ? EntryId.ZERO : stored.get(stored.size() - 1);
         return recover(oldest).or(() -> recover(EntryId.ZERO)).orElseThrow();
@@ -195,8 +195,8 @@ public final class WalRecovery {
         }
 
         /**
-         * The checksum doesn't cover the type of a record, and entries and hard states have similar encodings. If one was
-         * taken for the other, it has values that no member writes.
+         * The checksum doesn't cover the type of a record, and entries and hard states have similar encodings. If one
+         * was taken for the other, it has values that no member writes.
          */
         @Override
         public void hardState(HardState found) {
@@ -216,15 +216,15 @@ public final class WalRecovery {
                         "entry " + entry.id() + " comes after " + hardState.commit() + " is committed");
             }
             if (isMistakenHardState(entry)) {
-                throw new MalformedRecordException(
-                        "entry " + entry.id() + " replaces an entry, but looks like a hard state whose type is damaged");
+                throw new MalformedRecordException("entry " + entry.id()
+                        + " replaces an entry, but looks like a hard state whose type is damaged");
             }
             lastIndex = entry.index();
         }
 
         /**
-         * A hard state of term 1 or 2 also decodes as a membership change without data at its commit index. As an entry, it
-         * would replace the committed entry and truncate the log after it.
+         * A hard state of term 1 or 2 also decodes as a membership change without data at its commit index. As an
+         * entry, it would replace the committed entry and truncate the log after it.
          */
         private boolean isMistakenHardState(Entry entry) {
             return entry.changesMembership()
@@ -293,8 +293,8 @@ public final class WalRecovery {
                 return;
             }
             if (entry.term() < start.term()) {
-                // A leftover from before a snapshot was installed, in a log that was written by etcd, which doesn't start a
-                // new segment for the snapshot.
+                // A leftover from before a snapshot was installed, in a log that was written by etcd, which doesn't
+                // start a new segment for the snapshot.
                 return;
             }
             long place = entry.index() - start.index() - 1;

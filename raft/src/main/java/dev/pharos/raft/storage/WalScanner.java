@@ -120,10 +120,10 @@ final class WalScanner {
     record ScanEnd(long offset, int crc, long provenSynced) {}
 
     /**
-     * Determines up to which position a segment was certainly synced when it was written. A batch consists of entries and
-     * markers, followed by at most one hard state, and is synced before anything else is written. So a record after a hard
-     * state that follows an entry or marker proves that this entry or marker was synced. It doesn't prove that the hard
-     * state was synced, because one that only has a new commit index is written without a sync.
+     * Determines up to which position a segment was certainly synced when it was written. A batch consists of entries
+     * and markers, followed by at most one hard state, and is synced before anything else is written. So a record after
+     * a hard state that follows an entry or marker proves that this entry or marker was synced. It doesn't prove that
+     * the hard state was synced, because one that only has a new commit index is written without a sync.
      */
     private static final class SyncedPrefix {
         private long lastBinding;

@@ -24,7 +24,7 @@ public record WalWrite(
         return new WalWrite(hardState, entries, Optional.empty(), Optional.of(at));
     }
 
-    public static WalWrite of(Optional<HardState> hardState, List<Entry> entries) {
+    static WalWrite of(Optional<HardState> hardState, List<Entry> entries) {
         return new WalWrite(hardState, entries, Optional.empty(), Optional.empty());
     }
 

@@ -76,7 +76,7 @@ public final class WriteAheadLog implements AutoCloseable {
     /**
      * Creates a log in a directory without one. After a crash during this call, the directory may still have no log.
      */
-    public static WriteAheadLog create(WalDirectory folder, LogIdentity identity) {
+    static WriteAheadLog create(WalDirectory folder, LogIdentity identity) {
         RecordWriter head = new RecordWriter(0);
         head.crc();
         head.metadata(identity);
@@ -94,16 +94,12 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /** Continues a log that was read up to {@code end}. The newest segment must contain only zeros after that. */
-    public static WriteAheadLog resume(WalDirectory folder, LogIdentity identity, SegmentChain chain, WalEnd end) {
+    static WriteAheadLog resume(WalDirectory folder, LogIdentity identity, SegmentChain chain, WalEnd end) {
         DiskFile file = folder.disk().open(chain.newest().fileName());
         long size = file.size();
         long segmentBytes = folder.options().segmentBytes();
         long room = size > end.offset() ? Math.min(size, segmentBytes) : segmentBytes;
         return new WriteAheadLog(folder, identity, chain, end, new ActiveSegment(file, room, end.offset()));
-    }
-
-    public LogIdentity identity() {
-        return identity;
     }
 
     /**
@@ -184,7 +180,7 @@ public final class WriteAheadLog implements AutoCloseable {
         owner.release();
     }
 
-    public int segments() {
+    int segments() {
         return chain.size();
     }
 
@@ -304,7 +300,7 @@ public final class WriteAheadLog implements AutoCloseable {
     /** A locked directory for a log, with the options for creating segments in it. */
     record WalDirectory(Disk disk, DiskLock lock, WalOptions options, Executor background) {
         /** Returns whether this is the name of an unfinished segment, which may be deleted. */
-        public static boolean isUnfinished(String name) {
+        static boolean isUnfinished(String name) {
             return name.endsWith(SegmentPreallocator.SUFFIX);
         }
     }
@@ -327,8 +323,8 @@ public final class WriteAheadLog implements AutoCloseable {
         }
 
         /**
-         * Turns an unfinished file into a segment and returns it with its new name. The head is durable before the file is
-         * renamed, and the name is durable before anything else is written.
+         * Turns an unfinished file into a segment and returns it with its new name. The head is durable before the file
+         * is renamed, and the name is durable before anything else is written.
          */
         ActiveSegment begin(ByteBuffer head, Disk disk, SegmentName name) {
             append(head);

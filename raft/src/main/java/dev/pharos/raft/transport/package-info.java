@@ -1,7 +1,7 @@
 /**
  * The interfaces to the network: one for sending messages, one for receiving them.
  *
- * <p>The user of the library implements it and passes incoming messages to {@link dev.pharos.raft.transport.Inbox}.
+ * <p>The user of the library implements it and passes incoming messages to {@link Inbox}.
  *
  * <p>Threads: any; implementations are thread-safe and never block the caller.
  */

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.atomic;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
@@ -52,8 +54,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The key holds only the value, so any client can read and write it. Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class DistributedAtomicValue<T> {
     private static final System.Logger LOG = System.getLogger(DistributedAtomicValue.class.getName());
 
@@ -249,7 +249,7 @@ public final class DistributedAtomicValue<T> {
                 },
                 result::completeExceptionally);
         Subscription subscription = watch(keyListener);
-        result.whenComplete((value, failure) -> subscription.close());
+        detach(result.whenComplete((value, failure) -> subscription.close()));
         return result;
     }
 
@@ -259,11 +259,9 @@ public final class DistributedAtomicValue<T> {
     }
 
     /**
-     * Combines concurrent changes of one key by this program. Changes that arrive while a write is under way are applied
-     * together by the next write, so threads of one program don't conflict with each other. Thread-safe.
+     * Combines concurrent changes of one key by this program. Changes that arrive while a write is under way are
+     * applied together by the next write, so threads of one program don't conflict with each other. Thread-safe.
      */
-    // The futures of the last callbacks in a chain are ignored.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class UpdateBatcher {
         private static final int MAX_PENDING = 100_000;
 
@@ -308,11 +306,11 @@ public final class DistributedAtomicValue<T> {
                 long sum = batch.stream().allMatch(PendingUpdate::isAddition)
                         ? batch.stream().mapToLong(update -> update.addend).sum()
                         : 0;
-                (sum == 0 ? write.start() : write.add(sum)).whenComplete((ignored, failure) -> {
+                detach((sum == 0 ? write.start() : write.add(sum)).whenComplete((ignored, failure) -> {
                     // Starts the next batch first, because callbacks of this one may take long.
                     writeNext();
                     batch.forEach(update -> update.complete(failure));
-                });
+                }));
             }
         }
 
@@ -350,7 +348,8 @@ public final class DistributedAtomicValue<T> {
             }
 
             /**
-             * Returns the new value. If the change throws, the value stays as it was for the other changes of the batch.
+             * Returns the new value. If the change throws, the value stays as it was for the other changes of the
+             * batch.
              */
             Optional<Bytes> apply(Optional<Bytes> before) {
                 try {
@@ -399,8 +398,8 @@ public final class DistributedAtomicValue<T> {
     }
 
     /**
-     * Applies one change to an {@link OptimisticKey}, and repeats it until no other client writes in between. After a few
-     * attempts it takes its {@link FairTurn}. One attempt is under way at a time.
+     * Applies one change to an {@link OptimisticKey}, and repeats it until no other client writes in between. After a
+     * few attempts it takes its {@link FairTurn}. One attempt is under way at a time.
      */
     private static final class OptimisticUpdate {
         private static final int MAX_ATTEMPTS = 100;
@@ -441,16 +440,21 @@ public final class DistributedAtomicValue<T> {
                     || !OptimisticKey.canAddTo(known)) {
                 return start();
             }
-            return key.add(addend, known).exceptionallyCompose(this::noteRefusal).thenCompose(sum -> {
-                if (sum.isPresent()) {
-                    Optional<Bytes> unused = transform.apply(Optional.of(OptimisticKey.encode(sum.getAsLong() - addend)));
-                    return done();
-                } else if (isAdditionRefused) {
-                    return start();
-                }
-                attempts++;
-                return backoff.next().thenCompose(elapsed -> key.read()).thenCompose(current -> add(addend, current));
-            });
+            return key.add(addend, known)
+                    .exceptionallyCompose(this::noteRefusal)
+                    .thenCompose(sum -> {
+                        if (sum.isPresent()) {
+                            Optional<Bytes> unused =
+                                    transform.apply(Optional.of(OptimisticKey.encode(sum.getAsLong() - addend)));
+                            return done();
+                        } else if (isAdditionRefused) {
+                            return start();
+                        }
+                        attempts++;
+                        return backoff.next()
+                                .thenCompose(elapsed -> key.read())
+                                .thenCompose(current -> add(addend, current));
+                    });
         }
 
         /** An older member does not know the call, and none accepts a very long key. */
@@ -467,7 +471,8 @@ public final class DistributedAtomicValue<T> {
             Optional<Bytes> value = transform.apply(old.value());
             return value.equals(old.value())
                     ? key.read()
-                            .thenCompose(current -> current.modRevision() == old.modRevision() ? done() : retry(current))
+                            .thenCompose(
+                                    current -> current.modRevision() == old.modRevision() ? done() : retry(current))
                     : key.compareAndSet(old, value, turn.conditions(List.of(key.key())))
                             .thenCompose(result -> result.succeeded() ? done() : retry(result.current()));
         }

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.barrier;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.recipes.session.SessionLostException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -9,8 +11,6 @@ import java.util.function.Supplier;
  * Runs asynchronous steps one after the other, until one of them, or a caller that gives up, completes the result.
  * Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class AsyncStepRunner<R> {
     private final CompletableFuture<R> result = new CompletableFuture<>();
 
@@ -40,7 +40,7 @@ final class AsyncStepRunner<R> {
     }
 
     <A> void await(CompletableFuture<A> event, Consumer<A> next) {
-        result.whenComplete((ignored, failure) -> event.cancel(false));
+        detach(result.whenComplete((ignored, failure) -> event.cancel(false)));
         then(event, next);
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.barrier;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Delete;
@@ -22,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * Enters a double barrier. After each step it reads the state of the barrier, which alone decides the next step, so
  * lost responses do no harm. One step is under way at a time.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class BarrierEntry {
     private final BarrierGroup group;
     private final AsyncStepRunner<Long> runner = new AsyncStepRunner<>();
@@ -48,7 +48,7 @@ final class BarrierEntry {
                 opened().completeExceptionally(group.leaseLostException());
             }
         });
-        opened().whenComplete((opened, failure) -> leaseSubscription.close());
+        detach(opened().whenComplete((opened, failure) -> leaseSubscription.close()));
         join(lease);
     }
 
@@ -158,6 +158,6 @@ final class BarrierEntry {
 
     /** Gives up in any case. */
     void cancel() {
-        leaveIfIncomplete().thenAccept(inside -> participant().ifPresent(BarrierParticipant::leave));
+        detach(leaveIfIncomplete().thenAccept(inside -> participant().ifPresent(BarrierParticipant::leave)));
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.barrier;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
 import dev.pharos.client.lease.KeepAliveLease;
@@ -18,8 +20,6 @@ import java.util.function.Predicate;
  * and not left, and {@code KEY/ready} from when all have entered until the last one has left. The value of
  * {@code KEY/ready} is the create revision of the group's last participant; later ones wait for the next group.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 record BarrierGroup(Session session, String key, int size) {
     /** A program may take part several times with the same lease; the number keeps the keys apart. */
     private static final AtomicLong PARTICIPANTS = new AtomicLong();
@@ -69,10 +69,10 @@ record BarrierGroup(Session session, String key, int size) {
         CompletableFuture<?> open = awaitValue(readyKey(), Optional::isPresent);
         CompletableFuture<?> deleted = awaitValue(participant.key(), Optional::isEmpty);
         CompletableFuture<?> changed = CompletableFuture.anyOf(open, deleted);
-        changed.whenComplete((ignored, failure) -> {
+        detach(changed.whenComplete((ignored, failure) -> {
             open.cancel(false);
             deleted.cancel(false);
-        });
+        }));
         return changed;
     }
 

@@ -94,8 +94,8 @@ record BarrierParticipant(BarrierGroup group, KeepAliveLease lease, String name)
         }
 
         /**
-         * The revision at which the barrier opened for this participant; empty if it is closed, or open for earlier ones
-         * only.
+         * The revision at which the barrier opened for this participant; empty if it is closed, or open for earlier
+         * ones only.
          */
         Optional<Long> openedAt() {
             return ready.filter(open ->

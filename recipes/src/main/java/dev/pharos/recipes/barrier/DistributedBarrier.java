@@ -1,5 +1,7 @@
 package dev.pharos.recipes.barrier;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
@@ -74,7 +76,7 @@ public final class DistributedBarrier {
         Txn set = Txn.when(Compare.absent(key)).then(put);
         CompletableFuture<?> done = retry(() -> fence.send(WriteFence.NO_LEASE, set));
         // The barrier may be removed through another object, which doesn't know of this write.
-        CompletableFuture<?> unused = done.whenComplete((result, failure) -> fence.settleEventually());
+        detach(done.whenComplete((result, failure) -> fence.settleEventually()));
         Futures.await(done.copy());
     }
 

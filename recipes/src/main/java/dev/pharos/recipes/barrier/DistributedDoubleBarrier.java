@@ -1,5 +1,7 @@
 package dev.pharos.recipes.barrier;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -41,8 +43,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Go programs may take part through etcd's recipe; they get an error where this one waits for the next group. Each
  * object is one participant. Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class DistributedDoubleBarrier {
     private final BarrierGroup group;
 
@@ -114,20 +114,20 @@ public final class DistributedDoubleBarrier {
     public CompletableFuture<Void> enterAsync() {
         BarrierEntry entry = begin();
         CompletableFuture<Void> entered = new CompletableFuture<>();
-        entry.opened().whenComplete((opened, failure) -> {
+        detach(entry.opened().whenComplete((opened, failure) -> {
             if (failure != null) {
                 entered.completeExceptionally(failure);
                 return;
             }
             setInside(entry, opened);
             entered.complete(null);
-        });
-        entered.whenComplete((nothing, failure) -> {
+        }));
+        detach(entered.whenComplete((nothing, failure) -> {
             if (failure != null) {
                 entry.cancel();
                 setOutside(entry);
             }
-        });
+        }));
         return entered;
     }
 
@@ -185,7 +185,7 @@ public final class DistributedDoubleBarrier {
         }
         openedAt = null;
         CompletableFuture<Void> exited = BarrierExit.start(entry.self(), opened);
-        exited.whenComplete((ignored, failure) -> setOutside(entry));
+        detach(exited.whenComplete((ignored, failure) -> setOutside(entry)));
         return exited;
     }
 
@@ -195,11 +195,9 @@ public final class DistributedDoubleBarrier {
     }
 
     /**
-     * Leaves a double barrier. The first participant stays until all others have left, and they wait for it. One step is
-     * under way at a time.
+     * Leaves a double barrier. The first participant stays until all others have left, and they wait for it. One step
+     * is under way at a time.
      */
-    // The futures of the last callbacks in a chain are ignored.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class BarrierExit {
         private final BarrierGroup group;
         private final BarrierParticipant self;
@@ -221,11 +219,11 @@ public final class DistributedDoubleBarrier {
         static CompletableFuture<Void> start(BarrierParticipant self, long opened) {
             BarrierExit exit = new BarrierExit(self, opened);
             exit.readParticipants();
-            exit.runner.result().whenComplete((ignored, failure) -> {
+            detach(exit.runner.result().whenComplete((ignored, failure) -> {
                 if (failure != null) {
-                    exit.runner.writesDone().thenCompose(done -> self.leave());
+                    detach(exit.runner.writesDone().thenCompose(done -> self.leave()));
                 }
-            });
+            }));
             return exit.runner.result();
         }
 

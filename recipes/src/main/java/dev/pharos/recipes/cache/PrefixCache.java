@@ -1,5 +1,6 @@
 package dev.pharos.recipes.cache;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static java.util.Objects.requireNonNull;
 
 import dev.pharos.client.Client;
@@ -52,8 +53,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Reads take no lock.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class PrefixCache implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PrefixCache.class.getName());
     private static final long MIN_CHECK_SECONDS = 5;
@@ -155,8 +154,8 @@ public final class PrefixCache implements AutoCloseable {
         this.snapshot = fileSnapshot;
         this.currentAt = openedAt - toSave.map(SavedSnapshot::ageNanos).orElse(0L);
         this.watcher = watch();
-        ready.thenRun(this::check);
-        ready.whenComplete((first, cancelled) -> waiters.forEach(this::complete));
+        detach(ready.thenRun(this::check));
+        detach(ready.whenComplete((first, cancelled) -> waiters.forEach(this::complete)));
     }
 
     private PrefixSnapshot admitted(PrefixSnapshot saved) {
@@ -394,7 +393,7 @@ public final class PrefixCache implements AutoCloseable {
     public CompletableFuture<PrefixSnapshot> ready() {
         CompletableFuture<PrefixSnapshot> waiter = new CompletableFuture<>();
         waiters.add(waiter);
-        waiter.whenComplete((first, failure) -> waiters.remove(waiter));
+        detach(waiter.whenComplete((first, failure) -> waiters.remove(waiter)));
         if (ready.isDone()) {
             complete(waiter);
         }
@@ -519,13 +518,13 @@ public final class PrefixCache implements AutoCloseable {
             checkAfter(0);
             return;
         }
-        syncAsync().whenComplete((snapshot, failure) -> {
+        detach(syncAsync().whenComplete((snapshot, failure) -> {
             long elapsed = System.nanoTime() - requestedAt;
             checkAfter(
                     failure == null
                             ? Math.min(elapsed * MAX_CHECK_SHARE, TimeUnit.SECONDS.toNanos(MAX_CHECK_SECONDS))
                             : 0);
-        });
+        }));
     }
 
     private void checkAfter(long nanos) {

@@ -1,6 +1,4 @@
-/**
- * Shared configuration as typed values: {@link dev.pharos.recipes.config.SharedConfig}.
- */
+/** Shared configuration as typed values: {@link SharedConfig}. */
 @NullMarked
 package dev.pharos.recipes.config;
 

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.election;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
@@ -21,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class BackgroundCampaign {
     private static final System.Logger LOG = System.getLogger(BackgroundCampaign.class.getName());
     private static final int CLOSE_TIMEOUT_SECONDS = 5;
@@ -100,7 +100,7 @@ final class BackgroundCampaign {
             started = election.campaignAsync(id);
             campaign = started;
         }
-        started.whenComplete((leadership, failure) -> {
+        detach(started.whenComplete((leadership, failure) -> {
             if (failure == null) {
                 lead(leadership);
             } else if (failure instanceof SessionLostException) {
@@ -112,15 +112,15 @@ final class BackgroundCampaign {
                 LOG.log(Level.WARNING, this + ": the servers refused the campaign; it is retried later", failure);
                 campaignLater(failure);
             }
-        });
+        }));
     }
 
     private void lead(Leadership leadership) {
         CompletableFuture<Void> workDone = work.apply(leadership);
-        workDone.handle((done, failure) -> leadership.resignAsync())
+        detach(workDone.handle((done, failure) -> leadership.resignAsync())
                 .thenCompose(resigned -> resigned.exceptionally(refused -> null))
                 .thenCompose(resigned -> workDone)
-                .whenComplete((done, failure) -> afterLeadership(failure));
+                .whenComplete((done, failure) -> afterLeadership(failure)));
     }
 
     private void afterLeadership(@Nullable Throwable failure) {
@@ -150,7 +150,7 @@ final class BackgroundCampaign {
 
     private synchronized void campaignLater(Throwable failure) {
         campaign = new CompletableFuture<>();
-        backoff.after(failure).thenRunAsync(this::campaign, dispatcher().serialExecutor());
+        detach(backoff.after(failure).thenRunAsync(this::campaign, dispatcher().serialExecutor()));
     }
 
     CallbackDispatcher dispatcher() {

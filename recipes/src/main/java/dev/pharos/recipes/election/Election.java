@@ -1,5 +1,7 @@
 package dev.pharos.recipes.election;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
@@ -51,8 +53,6 @@ import java.util.function.Consumer;
  * <p>The keys are those of etcd's Go client, of {@code etcdctl elect} and of the election service of the servers; all
  * of them compete in the same election. Thread-safe.
  */
-// Nothing waits for the futures of some resignations.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class Election {
     private final Session session;
     private final String name;
@@ -172,8 +172,6 @@ public final class Election {
      * Waits in the queue of an election until first, and enters it again when the position is lost while the session
      * continues. One attempt is under way at a time.
      */
-    // The futures of the last callbacks in a chain are ignored.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class Campaign {
         private static final Duration MAX_DELAY = Duration.ofSeconds(1);
 
@@ -201,29 +199,31 @@ public final class Election {
                 return;
             }
             CompletableFuture<Optional<HeadPosition>> first = queue.enter(value, limit);
-            elected.whenComplete((position, failure) -> first.cancel(false));
-            first.whenComplete((position, failure) -> {
+            detach(elected.whenComplete((position, failure) -> first.cancel(false)));
+            detach(first.whenComplete((position, failure) -> {
                 if (failure != null) {
                     onFailure(CompletionCause.of(failure));
                 } else if (!elected.complete(position)) {
                     position.ifPresent(HeadPosition::release);
                 }
-            });
+            }));
         }
 
         private void onFailure(Throwable cause) {
             if (cause instanceof SessionLostException && !queue.session().isEnded() && !limit.isReached()) {
-                backoff.next()
+                detach(backoff.next()
                         .thenRunAsync(
                                 this::enterQueue,
-                                queue.session().client().dispatcher().serialExecutor());
+                                queue.session().client().dispatcher().serialExecutor()));
             } else {
                 elected.completeExceptionally(cause);
             }
         }
     }
 
-    /** Derives the leader after each revision from the watch events of all candidates. Called by one thread at a time. */
+    /**
+     * Derives the leader after each revision from the watch events of all candidates. Called by one thread at a time.
+     */
     private static final class LeaderTracker implements WatchListener {
         private static final System.Logger LOG = System.getLogger(LeaderTracker.class.getName());
 

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.election;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
@@ -40,8 +42,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class LeaderLatch implements AutoCloseable {
     /** What listeners are told when a leading latch is closed. */
     public enum CloseMode {
@@ -72,11 +72,11 @@ public final class LeaderLatch implements AutoCloseable {
         this.campaign = new BackgroundCampaign(election, id, this::lead, () -> true);
         this.closeMode = closeMode;
         this.callbacks = campaign.dispatcher().serialExecutor();
-        campaign.whenEnded().whenComplete((end, lost) -> {
+        detach(campaign.whenEnded().whenComplete((end, lost) -> {
             if (lost != null) {
                 failWith(SessionLostException.causeOf(lost));
             }
-        });
+        }));
     }
 
     /**
@@ -203,7 +203,7 @@ public final class LeaderLatch implements AutoCloseable {
             }
             resignation = requested;
             current.complete(leadership);
-            notifyListeners(LeaderLatchListener::isLeader);
+            detach(notifyListeners(LeaderLatchListener::isLeader));
         }
         return CompletableFuture.anyOf(leadership.whenEnded(), requested)
                 .thenCompose(ended -> stopLeading())

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.election;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.recipes.session.Session;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class LeaderSelector implements AutoCloseable {
     private final LeaderSelectorListener listener;
     private final BackgroundCampaign campaign;
@@ -170,7 +170,7 @@ public final class LeaderSelector implements AutoCloseable {
         }
 
         CompletableFuture<Void> run() {
-            leadership.lost().thenRun(this::interrupt);
+            detach(leadership.lost().thenRun(this::interrupt));
             return CompletableFuture.runAsync(
                             this::callListener, campaign.dispatcher().serialExecutor())
                     .whenComplete((done, failure) -> onListenerReturned());

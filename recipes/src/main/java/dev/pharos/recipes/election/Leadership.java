@@ -1,5 +1,7 @@
 package dev.pharos.recipes.election;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
@@ -26,8 +28,6 @@ import java.util.concurrent.TimeUnit;
  * revoked, or because somebody deleted the key. Nothing stops the program then, so its writes must be guarded.
  * Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class Leadership implements AutoCloseable {
     /** Longer than a healthy cluster needs, even to elect a new leader of its own. */
     private static final int RESIGN_TIMEOUT_SECONDS = 5;
@@ -61,9 +61,9 @@ public final class Leadership implements AutoCloseable {
     static Leadership start(ContenderQueue queue, HeadPosition position, Duration safetyMargin) {
         Leadership leadership = new Leadership(queue, position, safetyMargin);
         CompletableFuture<?> deletion = leadership.value.awaitValueAsync(Optional::isEmpty);
-        deletion.thenRun(leadership::setLost);
-        leadership.end.thenRun(() -> deletion.cancel(false));
-        position.lost().thenRun(leadership::setLost);
+        detach(deletion.thenRun(leadership::setLost));
+        detach(leadership.end.thenRun(() -> deletion.cancel(false)));
+        detach(position.lost().thenRun(leadership::setLost));
         if (!safetyMargin.isZero()) {
             leadership.scheduleLoss();
         }
@@ -126,11 +126,11 @@ public final class Leadership implements AutoCloseable {
     /** Completes when the leadership is lost, on a callback thread; never after a resignation. */
     public CompletableFuture<Void> lost() {
         CompletableFuture<Void> lost = new CompletableFuture<>();
-        end.thenAccept(reason -> {
+        detach(end.thenAccept(reason -> {
             if (reason == EndReason.LOST) {
                 lost.complete(null);
             }
-        });
+        }));
         return lost;
     }
 
@@ -196,9 +196,10 @@ public final class Leadership implements AutoCloseable {
     }
 
     /**
-     * Transfers a leadership to a chosen candidate, by deleting the keys of all candidates before it in one transaction.
-     * The new leader has its own term, greater than that of the old one. The candidates whose keys are deleted notice it
-     * and campaign again. Clients that wouldn't notice have keys of another form; if there is one, nothing is transferred.
+     * Transfers a leadership to a chosen candidate, by deleting the keys of all candidates before it in one
+     * transaction. The new leader has its own term, greater than that of the old one. The candidates whose keys are
+     * deleted notice it and campaign again. Clients that wouldn't notice have keys of another form; if there is one,
+     * nothing is transferred.
      */
     private record LeadershipTransfer(ContenderQueue queue, Leadership leadership, Candidate successor) {
         /** Separates the lease from a number in the keys of this client; the keys of Go clients have only the lease. */
@@ -208,8 +209,9 @@ public final class Leadership implements AutoCloseable {
         private static final int MAX_DELETED = 120;
 
         CompletableFuture<Boolean> start() {
-            Get predecessors =
-                    Get.prefix(queue.prefix()).createdBetween(0, successor.term()).keysOnly();
+            Get predecessors = Get.prefix(queue.prefix())
+                    .createdBetween(0, successor.term())
+                    .keysOnly();
             return leadership.client().kv().async().get(predecessors).thenCompose(this::deletePredecessors);
         }
 

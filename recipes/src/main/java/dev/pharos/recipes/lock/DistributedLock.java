@@ -1,5 +1,7 @@
 package dev.pharos.recipes.lock;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
@@ -53,8 +55,6 @@ import org.jspecify.annotations.Nullable;
  * under the name plus a slash; don't store data there. Locks such as {@code orders} and {@code orders/42} are
  * independent, except that the names {@code NAME/read} and {@code NAME/write} belong to a read-write lock.
  */
-// Nothing waits for the futures of some releases.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class DistributedLock {
     /** The TTL of sessions that a lock opens itself. */
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
@@ -302,11 +302,11 @@ public final class DistributedLock {
                     first -> first.map(position -> newHandle(position, holder)),
                     DistributedLock::release);
             if (sharedSession == null) {
-                acquired.whenComplete((handle, failure) -> {
+                detach(acquired.whenComplete((handle, failure) -> {
                     if (failure != null || handle.isEmpty()) {
                         session.close();
                     }
-                });
+                }));
             }
             return acquired;
         }
@@ -346,17 +346,12 @@ public final class DistributedLock {
     }
 
     /**
-     * The locks that threads of this process have acquired with blocking calls. It detects a thread that would wait for a
-     * lock that it holds itself. An owner is a list of the thread, the client and the name of the lock.
-     * Thread-safe.
+     * The locks that threads of this process have acquired with blocking calls. It detects a thread that would wait for
+     * a lock that it holds itself. An owner is a list of the thread, the client and the name of the lock. Thread-safe.
      */
-    // The futures of the last callbacks in a chain are ignored.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class HeldLocks {
         /** Shared by the whole process, because several {@link DistributedLock} objects may stand for the same lock. */
         private static final Map<List<?>, List<HeadPosition>> HELD = new ConcurrentHashMap<>();
-
-        private HeldLocks() {}
 
         static boolean isHeld(List<?> owner) {
             return HELD.getOrDefault(owner, List.of()).stream()
@@ -371,7 +366,7 @@ public final class DistributedLock {
                     List.of(position),
                     (others, added) ->
                             Stream.concat(others.stream(), added.stream()).toList());
-            position.lost().thenRun(() -> remove(owner, position));
+            detach(position.lost().thenRun(() -> remove(owner, position)));
             handle.whenFoundMissing(() -> remove(owner, position));
         }
 

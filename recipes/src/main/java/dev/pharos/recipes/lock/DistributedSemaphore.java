@@ -1,5 +1,7 @@
 package dev.pharos.recipes.lock;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
@@ -40,8 +42,6 @@ import java.util.function.Consumer;
  *
  * <p>Thread-safe.
  */
-// Nothing waits for the release of permits that a cancelled call has taken.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class DistributedSemaphore {
     private final Session session;
     private final SemaphoreKeys keys;
@@ -176,12 +176,10 @@ public final class DistributedSemaphore {
     }
 
     /**
-     * Takes semaphore permits for a contender. The permits of all earlier claims count as used, whether they are granted or
-     * not. Earlier claims can only disappear, so once there are enough permits, they stay free until this contender takes
-     * them. One step is under way at a time.
+     * Takes semaphore permits for a contender. The permits of all earlier claims count as used, whether they are
+     * granted or not. Earlier claims can only disappear, so once there are enough permits, they stay free until this
+     * contender takes them. One step is under way at a time.
      */
-    // The futures of the last callbacks in a chain are ignored.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class PermitClaim {
         private final SemaphoreKeys keys;
         private final int permits;
@@ -198,18 +196,18 @@ public final class DistributedSemaphore {
 
         /** Completes with empty if there aren't enough permits when the limit is reached. */
         CompletableFuture<Optional<HeadPosition>> start() {
-            result.whenComplete((handle, failure) -> {
+            detach(result.whenComplete((handle, failure) -> {
                 if (failure != null) {
-                    position.release();
+                    detach(position.release());
                 }
-            });
-            position.lost().thenRun(() -> result.completeExceptionally(position.lossException()));
+            }));
+            detach(position.lost().thenRun(() -> result.completeExceptionally(position.lossException())));
             checkPermits();
             return result;
         }
 
         private void commit(Txn txn, Consumer<TxnResult> next) {
-            position.commitWithRetries(txn, () -> !limit.isReached() && !result.isDone())
+            detach(position.commitWithRetries(txn, () -> !limit.isReached() && !result.isDone())
                     .whenComplete((response, failure) -> {
                         try {
                             if (failure != null) {
@@ -220,7 +218,7 @@ public final class DistributedSemaphore {
                         } catch (IllegalStateException unreadable) {
                             result.completeExceptionally(unreadable);
                         }
-                    });
+                    }));
         }
 
         private void checkPermits() {
@@ -234,8 +232,9 @@ public final class DistributedSemaphore {
 
         private void evaluate(TxnResult response, boolean isLastCheck) {
             Optional<KeyValue> total = response.get(1).first();
-            long used =
-                    response.get(2).keyValues().stream().mapToLong(keys::permits).sum();
+            long used = response.get(2).keyValues().stream()
+                    .mapToLong(keys::permits)
+                    .sum();
             if (response.get(0).first().isEmpty()) {
                 result.completeExceptionally(new SessionLostException(
                         "somebody deleted the request while it was waiting for permits: " + position.key()));
@@ -245,7 +244,7 @@ public final class DistributedSemaphore {
             } else if (used + permits <= keys.permits(total.get())) {
                 take(total.get());
             } else if (isLastCheck) {
-                position.leave().thenRun(() -> result.complete(Optional.empty()));
+                detach(position.leave().thenRun(() -> result.complete(Optional.empty())));
             } else {
                 await(response);
             }
@@ -267,15 +266,15 @@ public final class DistributedSemaphore {
             WatchOptions options = WatchOptions.range(keys.claimsAndLimit()).fromRevision(response.revision() + 1);
             CompletableFuture<Void> event =
                     FirstMatchingEvent.await(position.session().client(), options, this::mayFreePermits);
-            result.whenComplete((handle, failure) -> event.cancel(false));
+            detach(result.whenComplete((handle, failure) -> event.cancel(false)));
             limit.whenReached(() -> event.cancel(false));
-            event.whenComplete((nothing, failure) -> {
+            detach(event.whenComplete((nothing, failure) -> {
                 if (failure == null || (event.isCancelled() && !result.isDone())) {
                     checkPermits();
                 } else {
                     result.completeExceptionally(failure);
                 }
-            });
+            }));
         }
 
         private boolean mayFreePermits(WatchEvent event) {

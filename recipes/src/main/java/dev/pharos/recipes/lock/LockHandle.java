@@ -1,5 +1,7 @@
 package dev.pharos.recipes.lock;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -103,7 +105,7 @@ public final class LockHandle implements AutoCloseable {
         released = CompletableFuture.completedFuture(null);
         // An early release needs all keys of the position.
         LockHandle next = new LockHandle(position, otherKey, safetyMargin, mayHandOverEarly -> release.start(false));
-        CompletableFuture<?> unused = next.foundMissing.thenAccept(foundMissing::complete);
+        detach(next.foundMissing.thenAccept(foundMissing::complete));
         return next;
     }
 
@@ -115,7 +117,7 @@ public final class LockHandle implements AutoCloseable {
 
     /** Runs the action, on the thread of the write, when a write has shown that the lock is lost. */
     void whenFoundMissing(Runnable action) {
-        CompletableFuture<?> unused = foundMissing.thenRun(action);
+        detach(foundMissing.thenRun(action));
     }
 
     HeadPosition position() {
@@ -268,8 +270,7 @@ public final class LockHandle implements AutoCloseable {
     /** Completes when the lock is lost, on a callback thread; not after the handle was closed. */
     public CompletableFuture<Void> lost() {
         CompletableFuture<Void> lost = position.lost();
-        CompletableFuture<?> unused =
-                position.session().client().dispatcher().dispatch(foundMissing).thenAccept(lost::complete);
+        detach(position.session().client().dispatcher().dispatch(foundMissing).thenAccept(lost::complete));
         if (!safetyMargin.isZero()) {
             scheduleLoss(lost);
         }

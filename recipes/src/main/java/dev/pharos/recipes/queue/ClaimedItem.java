@@ -1,5 +1,7 @@
 package dev.pharos.recipes.queue;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -27,8 +29,6 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>Every method that ends a claim retries as long as the lease lives, and throws a
  * {@link dev.pharos.client.model.CallFailedException} if there is no response. Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class ClaimedItem implements AutoCloseable {
     private static final int MAX_DOUBLINGS = 12;
 
@@ -88,11 +88,12 @@ public final class ClaimedItem implements AutoCloseable {
         timeout.getAndSet(next).complete(false);
         // If the claim ends after this check, it stops the new timeout.
         if (!ended && time.compareTo(QueueOptions.FOREVER) < 0) {
-            next.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS).thenAccept(isOver -> {
-                if (isOver) {
-                    releaseAsync();
-                }
-            });
+            detach(next.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS)
+                    .thenAccept(isOver -> {
+                        if (isOver) {
+                            detach(releaseAsync());
+                        }
+                    }));
         }
     }
 
@@ -242,7 +243,7 @@ public final class ClaimedItem implements AutoCloseable {
     @Override
     public void close() {
         if (!ended) {
-            releaseAsync();
+            detach(releaseAsync());
         }
     }
 

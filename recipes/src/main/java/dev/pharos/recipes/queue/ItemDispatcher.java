@@ -1,5 +1,7 @@
 package dev.pharos.recipes.queue;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.CallFailedException;
@@ -43,8 +45,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Its steps run one at a time on {@code thread}, which owns the fields.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class ItemDispatcher {
     private static final int MAX_CLAIMS = 32;
     private static final int MAX_CHOICES = 8;
@@ -106,7 +106,7 @@ final class ItemDispatcher {
      */
     CompletableFuture<Optional<ClaimedItem>> poll(long deadline) {
         TakeRequest request = new TakeRequest(deadline);
-        request.served().whenComplete((claim, failure) -> wake());
+        detach(request.served().whenComplete((claim, failure) -> wake()));
         thread.execute(() -> {
             requests.add(request);
             if (running) {
@@ -203,13 +203,13 @@ final class ItemDispatcher {
     private void onServerFailed(ClaimAttempt attempt, Throwable reason) {
         if (reason instanceof CallOutcomeUnknownException) {
             unknownClaim = reason;
-            attempt.cancel()
+            detach(attempt.cancel()
                     .whenCompleteAsync(
                             (ended, failure) -> {
                                 unknownClaim = null;
                                 wake();
                             },
-                            thread);
+                            thread));
         }
         if (unknownClaim != null || context.session().isTransient(reason)) {
             handleFailure(reason);
@@ -267,8 +267,8 @@ final class ItemDispatcher {
     private void deliver(ClaimedItem item) {
         lastValueBytes = item.value().length();
         if (item.isOverMaxAttempts()) {
-            item.failAsync(
-                    "the maximum number of attempts was exceeded: each consumer lost its claim before it was done");
+            detach(item.failAsync(
+                    "the maximum number of attempts was exceeded: each consumer lost its claim before it was done"));
             return;
         }
         while (!requests.isEmpty()) {
@@ -280,13 +280,13 @@ final class ItemDispatcher {
     }
 
     private <A> void then(CompletableFuture<A> step, Consumer<A> next) {
-        step.thenAcceptAsync(next, thread)
+        detach(step.thenAcceptAsync(next, thread)
                 .exceptionallyAsync(
                         failure -> {
                             handleFailure(SessionLostException.causeOf(failure));
                             return null;
                         },
-                        thread);
+                        thread));
     }
 
     private void handleFailure(Throwable reason) {
@@ -333,14 +333,12 @@ final class ItemDispatcher {
     }
 
     /**
-     * Wakes the dispatchers of idle processes when items arrive. Idle processes wait in a {@link ContenderQueue}, and only
-     * the first one watches the work queue: a new item wakes it, it claims its share and leaves, and the next process
-     * watches.
+     * Wakes the dispatchers of idle processes when items arrive. Idle processes wait in a {@link ContenderQueue}, and
+     * only the first one watches the work queue: a new item wakes it, it claims its share and leaves, and the next
+     * process watches.
      *
      * <p>The dispatcher owns the fields; events arrive on any thread.
      */
-    // The futures of the last callbacks in a chain are ignored.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class QueueWatcher implements WatchListener {
         private final QueueContext context;
         private final QueueKeys keys;
@@ -354,8 +352,8 @@ final class ItemDispatcher {
         /**
          * Creates a watcher.
          *
-         * @param onEvent called when there may be items, or when it is this process's turn to watch; the queue must be read
-         *     then
+         * @param onEvent called when there may be items, or when it is this process's turn to watch; the queue must
+         *     be read then
          */
         QueueWatcher(QueueContext context, Runnable onEvent) {
             this.context = context;
@@ -371,8 +369,9 @@ final class ItemDispatcher {
         void awaitItems(long revision) {
             CompletableFuture<HeadPosition> current = position;
             if (current == null || current.isCompletedExceptionally()) {
-                position = ContenderQueue.of(context.session(), keys.idleQueue()).enter("");
-                position.whenComplete(this::onPosition);
+                position =
+                        ContenderQueue.of(context.session(), keys.idleQueue()).enter("");
+                detach(position.whenComplete(this::onPosition));
             } else if (current.isDone() && (watcher == null || watchEnded)) {
                 watchEnded = false;
                 watcher = context.client()
@@ -382,7 +381,7 @@ final class ItemDispatcher {
 
         private void onPosition(@Nullable HeadPosition first, @Nullable Throwable failure) {
             if (first != null) {
-                first.lost().thenRun(onEvent);
+                detach(first.lost().thenRun(onEvent));
                 onEvent.run();
             } else if (context.session().state() == LeaseState.LOST) {
                 onEvent.run();
@@ -429,7 +428,7 @@ final class ItemDispatcher {
             }
             if (position != null) {
                 position.cancel(false);
-                position.thenAccept(HeadPosition::release);
+                detach(position.thenAccept(HeadPosition::release));
                 position = null;
             }
         }

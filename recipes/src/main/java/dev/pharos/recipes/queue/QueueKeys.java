@@ -1,6 +1,6 @@
 package dev.pharos.recipes.queue;
 
-import dev.pharos.formats.internal.QueueFolders;
+import dev.pharos.formats.internal.QueuePrefixes;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.HexFormat;
@@ -42,7 +42,7 @@ record QueueKeys(String name) {
 
     /** Items that are waiting or claimed. The values are those of the items. */
     String itemsPrefix() {
-        return name + QueueFolders.ITEMS;
+        return name + QueuePrefixes.ITEMS;
     }
 
     String itemKey(String id) {
@@ -57,7 +57,7 @@ record QueueKeys(String name) {
 
     /** Claims, each bound to the lease of the consumer. */
     String claimsPrefix() {
-        return name + QueueFolders.CLAIMS;
+        return name + QueuePrefixes.CLAIMS;
     }
 
     String claimKey(String id) {
@@ -66,12 +66,12 @@ record QueueKeys(String name) {
 
     /** The version of this key is the number of attempts. */
     String attemptsKey(String id) {
-        return name + QueueFolders.ATTEMPTS + id;
+        return name + QueuePrefixes.ATTEMPTS + id;
     }
 
     /** Delayed items. The values are those of the items. */
     String delayedPrefix() {
-        return name + QueueFolders.DELAYED;
+        return name + QueuePrefixes.DELAYED;
     }
 
     /** @param due in milliseconds since 1970 */
@@ -122,7 +122,7 @@ record QueueKeys(String name) {
 
     /** The fence keys, which are written to cancel requests that got no response. */
     String fencesPrefix() {
-        return name + QueueFolders.FENCES;
+        return name + QueuePrefixes.FENCES;
     }
 
     /** The version of this key is the number of items that were added to a bounded queue. */

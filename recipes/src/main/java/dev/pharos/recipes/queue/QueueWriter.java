@@ -1,5 +1,7 @@
 package dev.pharos.recipes.queue;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Get;
@@ -33,8 +35,6 @@ import java.util.concurrent.atomic.AtomicReference;
  * lower than V + N. Items that were removed meanwhile make this too strict, never too lax; the space is then counted
  * again.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class QueueWriter {
     private static final long POLL_MILLIS = 100;
 
@@ -66,7 +66,7 @@ final class QueueWriter {
      */
     CompletableFuture<Void> add(QueueItem item, long deadline) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        tryAdd(item)
+        detach(tryAdd(item)
                 .thenCompose(added -> added ? completed() : waitForSpace(item, deadline, result))
                 .whenComplete((completed, failure) -> {
                     if (failure == null) {
@@ -74,7 +74,7 @@ final class QueueWriter {
                     } else {
                         result.completeExceptionally(SessionLostException.causeOf(failure));
                     }
-                });
+                }));
         return result;
     }
 
@@ -220,8 +220,8 @@ final class QueueWriter {
 
     /**
      * A key that a producer writes with each addition, on the condition that it is unchanged since the last one. So an
-     * addition is applied once, however often it is sent, and the producer finds out whether it was applied, even if the
-     * item is gone by then. For one addition at a time.
+     * addition is applied once, however often it is sent, and the producer finds out whether it was applied, even if
+     * the item is gone by then. For one addition at a time.
      *
      * @param lease the lease that the key is bound to
      * @param revision the revision of its last write; 0 before the first one
@@ -252,7 +252,9 @@ final class QueueWriter {
             return new ProducerMarker(key, lease, newRevision, sentAt);
         }
 
-        /** Whether few items can have been added since the last write. A condition on them makes the server read all. */
+        /**
+         * Whether few items can have been added since the last write. A condition on them makes the server read all.
+         */
         boolean isRecent() {
             return revision != 0 && System.nanoTime() - sentAt < RECENT_NANOS;
         }

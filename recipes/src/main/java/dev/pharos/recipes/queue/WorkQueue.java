@@ -1,5 +1,7 @@
 package dev.pharos.recipes.queue;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Txn;
@@ -37,8 +39,6 @@ import java.util.function.LongFunction;
  *
  * <p>The name of a queue must not be that of another one plus a slash and more. Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class WorkQueue implements AutoCloseable {
     private final QueueContext context;
     private final QueueWriter writer;
@@ -114,7 +114,7 @@ public final class WorkQueue implements AutoCloseable {
         try {
             return Futures.awaitInterruptibly(polling);
         } catch (InterruptedException interruption) {
-            polling.thenAccept(late -> late.ifPresent(ClaimedItem::close));
+            detach(polling.thenAccept(late -> late.ifPresent(ClaimedItem::close)));
             throw interruption;
         }
     }
@@ -170,7 +170,7 @@ public final class WorkQueue implements AutoCloseable {
         CompletableFuture<A> started = start.apply(System.nanoTime() + nanos);
         Runnable cancellation = () -> started.completeExceptionally(closedException());
         cancellations.add(cancellation);
-        started.whenComplete((result, failure) -> cancellations.remove(cancellation));
+        detach(started.whenComplete((result, failure) -> cancellations.remove(cancellation)));
         if (closed) {
             cancellation.run();
         }

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.queue;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.Futures;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -54,8 +56,6 @@ public final class WorkerPool implements AutoCloseable {
     }
 
     /** A worker: claims an item, calls the handler, acknowledges the item, and repeats. Its tasks run one at a time. */
-    // The futures of the last callbacks in a chain are ignored.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class QueueWorker {
         private static final System.Logger LOG = System.getLogger(QueueWorker.class.getName());
         private static final Duration POLL_TIMEOUT = Duration.ofHours(1);
@@ -90,8 +90,8 @@ public final class WorkerPool implements AutoCloseable {
             if (stopped) {
                 next.cancel(false);
             }
-            next.thenAcceptAsync(claim -> claim.ifPresent(this::process), thread)
-                    .whenCompleteAsync((done, failure) -> afterItem(failure), thread);
+            detach(next.thenAcceptAsync(claim -> claim.ifPresent(this::process), thread)
+                    .whenCompleteAsync((done, failure) -> afterItem(failure), thread));
         }
 
         void stop() {

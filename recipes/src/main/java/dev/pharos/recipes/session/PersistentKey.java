@@ -1,5 +1,7 @@
 package dev.pharos.recipes.session;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
@@ -52,8 +54,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. One write is in flight at a time.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class PersistentKey implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PersistentKey.class.getName());
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -314,7 +314,7 @@ public final class PersistentKey implements AutoCloseable {
 
     private void commit(KeepAliveLease current, Function<Compare[], Txn> txn, Consumer<TxnResult> then) {
         writing = true;
-        client.dispatcher().dispatch(fence.send(current.id(), txn)).whenComplete((result, failure) -> {
+        detach(client.dispatcher().dispatch(fence.send(current.id(), txn)).whenComplete((result, failure) -> {
             synchronized (this) {
                 noteOutcome(failure);
                 if (failure == null) {
@@ -323,10 +323,11 @@ public final class PersistentKey implements AutoCloseable {
                 } else {
                     needsDeletion = state == PersistentKeyState.CLOSED;
                     delay = backoff.after(failure);
-                    delay.thenRunAsync(this::writeNext, client.dispatcher().serialExecutor());
+                    detach(delay.thenRunAsync(
+                            this::writeNext, client.dispatcher().serialExecutor()));
                 }
             }
-        });
+        }));
     }
 
     private synchronized void writeNext() {
@@ -371,7 +372,7 @@ public final class PersistentKey implements AutoCloseable {
         if (writtenAt == 0 || state == PersistentKeyState.CLOSED || released.isDone()) {
             return;
         }
-        client.kv().async().get(Get.key(tracker.key()).keysOnly()).whenComplete((found, failure) -> {
+        detach(client.kv().async().get(Get.key(tracker.key()).keysOnly()).whenComplete((found, failure) -> {
             if (failure == null) {
                 if (found.first()
                         .filter(pair -> pair.modRevision() >= writtenAt)
@@ -381,7 +382,7 @@ public final class PersistentKey implements AutoCloseable {
             } else if (CompletionCause.of(failure) instanceof CallFailedException call && call.isTransient()) {
                 runSoon(this::verify);
             }
-        });
+        }));
     }
 
     private synchronized void onRestored() {
@@ -444,7 +445,7 @@ public final class PersistentKey implements AutoCloseable {
         written.completeExceptionally(new IllegalStateException("the key is closed"));
         needsDeletion = true;
         watcher.close();
-        released.thenRun(leaseSubscription::close);
+        detach(released.thenRun(leaseSubscription::close));
         // A lost lease may be resumed, so a key that was written with it is deleted when there is a lease again.
         if (lease == null && !tracker.mayHaveWritten()) {
             released.complete(null);
@@ -458,14 +459,15 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /**
-     * Tells this program's writes of one key from those of others, by their leases: the response to a write may be lost,
-     * and an old lease may still exist while a new one is in use. Not thread-safe.
+     * Tells this program's writes of one key from those of others, by their leases: the response to a write may be
+     * lost, and an old lease may still exist while a new one is in use. Not thread-safe.
      */
     private static final class OwnWriteTracker {
         private final Bytes key;
 
         /**
-         * The leases with which this program may have written the key: all that were used since the last confirmed write.
+         * The leases with which this program may have written the key: all that were used since the last confirmed
+         * write.
          */
         private final Set<Long> leases = new TreeSet<>();
 
@@ -522,7 +524,8 @@ public final class PersistentKey implements AutoCloseable {
         }
 
         /**
-         * Whether the transaction wrote the key, in whichever of its branches. The last branch is empty and writes nothing.
+         * Whether the transaction wrote the key, in whichever of its branches. The last branch is empty and writes
+         * nothing.
          */
         static boolean hasWritten(TxnResult result) {
             TxnResult branch = result;

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.session;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
@@ -34,8 +36,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class Session implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Session.class.getName());
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
@@ -271,7 +271,7 @@ public final class Session implements AutoCloseable {
         CompletableFuture<KeepAliveLease> next = resumable == 0
                 ? client.leases().keepAliveAsync(ttl)
                 : client.leases().async().keepAlive(resumable);
-        next.whenComplete((granted, failure) -> {
+        detach(next.whenComplete((granted, failure) -> {
             if (failure == null) {
                 backoff.reset();
                 onGranted(granted);
@@ -284,10 +284,10 @@ public final class Session implements AutoCloseable {
                 requestLease();
             } else if (!isClosed()) {
                 onRequestFailed(CompletionCause.of(failure));
-                backoff.after(failure)
-                        .thenRunAsync(this::requestLease, client.dispatcher().serialExecutor());
+                detach(backoff.after(failure)
+                        .thenRunAsync(this::requestLease, client.dispatcher().serialExecutor()));
             }
-        });
+        }));
     }
 
     void onKeyClosed() {
@@ -366,14 +366,14 @@ public final class Session implements AutoCloseable {
         }
         waitingForLease.complete(granted);
         waitingForRequest.complete(granted);
-        granted.lost().whenComplete((reason, released) -> {
+        detach(granted.lost().whenComplete((reason, released) -> {
             if (released == null) {
                 onLost(granted, reason);
             } else {
                 // The client or this session was closed, so the lease isn't renewed any more.
                 close();
             }
-        });
+        }));
     }
 
     private void onLost(KeepAliveLease lostLease, LeaseLossReason reason) {

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.topic;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Get;
@@ -20,8 +22,6 @@ import java.util.concurrent.CompletableFuture;
  * Stores the offset of a consumer group. Only the active consumer writes it. One write is in flight at a time; the next
  * one has whatever offset is the newest then. Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class OffsetCommitter {
     private final TopicStorage storage;
     private final Bytes key;
@@ -75,7 +75,7 @@ final class OffsetCommitter {
                 onLost.run();
             }
         });
-        closed.thenRun(watcher::close);
+        detach(closed.thenRun(watcher::close));
     }
 
     /** Ends the watch. */
@@ -107,7 +107,7 @@ final class OffsetCommitter {
                     .then(Put.of(key, Bytes.fromUtf8(Long.toString(offset))))
                     .otherwise(Get.key(key));
         }
-        RetryingCall.start(
+        detach(RetryingCall.start(
                         storage.client(),
                         () -> !position.remaining().isZero(),
                         () -> storage.client()
@@ -121,7 +121,7 @@ final class OffsetCommitter {
                         whenStored().complete(null);
                         onLost.run();
                     }
-                });
+                }));
     }
 
     private synchronized boolean isStored(RetryResult<TxnResult> response, long offset) {

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.topic;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
@@ -54,8 +56,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The name of a topic must not be that of another one plus a slash and more. Thread-safe. A topic needs no closing.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class Topic {
     private final TopicStorage storage;
     private final TopicKeys keys;
@@ -97,7 +97,7 @@ public final class Topic {
      */
     public CompletableFuture<Long> publishAsync(Bytes value) {
         if (SegmentRotator.isDue()) {
-            rotator.rotate();
+            detach(rotator.rotate());
         }
         return publisher.publish(value);
     }
@@ -182,9 +182,9 @@ public final class Topic {
     }
 
     /**
-     * Publishes messages to the current segment. Publishers don't conflict with each other, because the only condition is
-     * that the segment isn't closed. If it is, a message that wasn't written by then never will be, and goes to the next
-     * segment.
+     * Publishes messages to the current segment. Publishers don't conflict with each other, because the only condition
+     * is that the segment isn't closed. If it is, a message that wasn't written by then never will be, and goes to the
+     * next segment.
      */
     private static final class TopicPublisher {
         private final TopicStorage storage;
@@ -208,7 +208,8 @@ public final class Topic {
                     .and(Compare.absent(key))
                     .then(Put.of(key, value))
                     .otherwise(
-                            Get.key(key).keysOnly(), Get.key(keys.segment(current)).keysOnly());
+                            Get.key(key).keysOnly(),
+                            Get.key(keys.segment(current)).keysOnly());
             return storage.commitWithRetries(txn).thenCompose(response -> {
                 Optional<Long> offset = offset(response);
                 if (offset.isPresent()) {
@@ -226,7 +227,9 @@ public final class Topic {
                 return Optional.of(result.revision());
             }
             Optional<Long> earlier = result.get(0).first().map(KeyValue::createRevision);
-            if (earlier.isEmpty() && response.ambiguous() && result.get(1).first().isEmpty()) {
+            if (earlier.isEmpty()
+                    && response.ambiguous()
+                    && result.get(1).first().isEmpty()) {
                 throw RetryingCall.unknownOutcome(
                         "and the segment that would show whether the message was published has been deleted");
             }
@@ -246,8 +249,9 @@ public final class Topic {
     }
 
     /**
-     * Starts new segments and deletes old ones, like log rotation. Publishers run it at random, about once in 200 messages
-     * altogether, however many publishers there are. If several run it at once, each step is still executed once.
+     * Starts new segments and deletes old ones, like log rotation. Publishers run it at random, about once in 200
+     * messages altogether, however many publishers there are. If several run it at once, each step is still executed
+     * once.
      */
     private static final class SegmentRotator {
         private static final int MESSAGES_PER_RUN = 200;
@@ -268,7 +272,8 @@ public final class Topic {
         CompletableFuture<Void> rotate() {
             return readStats().thenCompose(stats -> {
                 if (stats.isPresent() && stats.get().isNewestFull(Instant.now())) {
-                    return storage.startSegment(stats.get().newest().number() + 1).thenCompose(closed -> deleteExpired());
+                    return storage.startSegment(stats.get().newest().number() + 1)
+                            .thenCompose(closed -> deleteExpired());
                 }
                 return deleteExpired();
             });
@@ -296,11 +301,15 @@ public final class Topic {
 
         private CompletableFuture<MessageCounts> count(List<Segment> segments) {
             String oldest = keys.messagesPrefix(segments.get(0).number());
-            String newest = keys.messagesPrefix(segments.get(segments.size() - 1).number());
+            String newest =
+                    keys.messagesPrefix(segments.get(segments.size() - 1).number());
             Txn request = Txn.of(
                     Get.prefix(keys.messagesPrefix()).countOnly(),
                     Get.prefix(newest).countOnly(),
-                    Get.prefix(oldest).descendingBy(SortField.MOD_REVISION).limit(1).keysOnly());
+                    Get.prefix(oldest)
+                            .descendingBy(SortField.MOD_REVISION)
+                            .limit(1)
+                            .keysOnly());
             return storage.commitWithRetries(request).thenApply(response -> {
                 TxnResult result = response.value();
                 GetResult last = result.get(2);
@@ -321,7 +330,9 @@ public final class Topic {
         /** Deletes a closed segment, to which nothing is added any more. */
         private CompletableFuture<?> delete(Segment oldest, MessageCounts counts) {
             Txn deletion = Txn.when(Compare.exists(keys.segment(oldest.number())))
-                    .then(Delete.prefix(keys.messagesPrefix(oldest.number())), Delete.key(keys.segment(oldest.number())));
+                    .then(
+                            Delete.prefix(keys.messagesPrefix(oldest.number())),
+                            Delete.key(keys.segment(oldest.number())));
             return storage.commitWithRetries(
                     counts.oldest() == 0
                             ? deletion
@@ -330,11 +341,9 @@ public final class Topic {
     }
 
     /**
-     * A member of a consumer group. The members wait in a queue, and the first one consumes. When it loses that position
-     * against its will, it enters the queue again.
+     * A member of a consumer group. The members wait in a queue, and the first one consumes. When it loses that
+     * position against its will, it enters the queue again.
      */
-    // The futures of the last callbacks in a chain are ignored.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class GroupMember implements Subscription {
         private static final long RETRY_DELAY_MILLIS = 500;
 
@@ -358,10 +367,12 @@ public final class Topic {
         }
 
         void join() {
-            CompletableFuture<HeadPosition> position =
-                    ContenderQueue.of(session, storage.keys().memberQueue(group)).enter("");
+            CompletableFuture<HeadPosition> position = ContenderQueue.of(
+                            session, storage.keys().memberQueue(group))
+                    .enter("");
             setStopAction(() -> position.cancel(false));
-            position.thenCompose(this::consume).whenCompleteAsync((done, failure) -> afterConsuming(failure), thread);
+            detach(position.thenCompose(this::consume)
+                    .whenCompleteAsync((done, failure) -> afterConsuming(failure), thread));
         }
 
         private CompletableFuture<Void> consume(HeadPosition position) {
@@ -399,8 +410,8 @@ public final class Topic {
         }
 
         /**
-         * The active consumer of a group: consumes from the group's offset on, as long as it holds the first position in
-         * the queue of members. Thread-safe.
+         * The active consumer of a group: consumes from the group's offset on, as long as it holds the first position
+         * in the queue of members. Thread-safe.
          */
         private static final class ActiveConsumer {
             private final HeadPosition position;
@@ -415,18 +426,18 @@ public final class Topic {
             }
 
             /**
-             * Starts to consume. Completes when the listener has returned, the offset is stored, and the next member can
-             * take over.
+             * Starts to consume. Completes when the listener has returned, the offset is stored, and the next member
+             * can take over.
              */
             CompletableFuture<Void> start() {
-                position.lost().thenRun(this::stop);
-                committer.read().whenComplete((offset, failure) -> {
+                detach(position.lost().thenRun(this::stop));
+                detach(committer.read().whenComplete((offset, failure) -> {
                     if (failure == null) {
                         consumer.start(offset);
                     } else {
                         result.completeExceptionally(failure);
                     }
-                });
+                }));
                 return result.handle((nothing, failure) -> consumer.stop()
                                 .thenCompose(stopped -> committer.whenStored())
                                 .thenRun(position::release)
@@ -437,7 +448,7 @@ public final class Topic {
             /** Stops calling the listener. */
             void stop() {
                 committer.close();
-                consumer.stop();
+                detach(consumer.stop());
                 result.complete(null);
             }
         }

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.topic;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
 import dev.pharos.client.kv.Txn;
@@ -36,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  *    +--watch ended, listener failed
  * </pre>
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class TopicConsumer {
     private static final System.Logger LOG = System.getLogger(TopicConsumer.class.getName());
     private static final long RETRY_DELAY_MILLIS = 500;
@@ -83,24 +83,24 @@ final class TopicConsumer {
         if (stopped) {
             return;
         }
-        RetryingCall.start(storage.client(), () -> !stopped, () -> reader.readAfter(offset))
+        detach(RetryingCall.start(storage.client(), () -> !stopped, () -> reader.readAfter(offset))
                 .whenCompleteAsync(
                         (response, failure) -> {
                             if (failure == null) {
                                 process(response.value());
                             } else if (!stopped) {
-                                stop();
+                                detach(stop());
                                 onRefused.accept(failure);
                             }
                         },
-                        thread);
+                        thread));
     }
 
     private void process(Page page) {
         if (page.isEnd()) {
             watch = new MessageWatch(page.revision() + 1);
             if (stopped) {
-                stop();
+                detach(stop());
             }
             return;
         }
@@ -166,7 +166,7 @@ final class TopicConsumer {
             Watcher watcher = storage.client()
                     .watchAsync(
                             WatchOptions.prefix(storage.keys().messagesPrefix()).fromRevision(first), this);
-            ended.thenRun(watcher::close);
+            detach(ended.thenRun(watcher::close));
         }
 
         @Override
@@ -199,8 +199,8 @@ final class TopicConsumer {
     }
 
     /**
-     * Reads a topic page by page. The servers sort within a segment, and segments are read by their numbers, so the cost of
-     * a page depends on the size of its segment, not of the topic. For one read at a time.
+     * Reads a topic page by page. The servers sort within a segment, and segments are read by their numbers, so the
+     * cost of a page depends on the size of its segment, not of the topic. For one read at a time.
      */
     static final class TopicPageReader {
         private static final int MAX_MESSAGES = 500;
@@ -209,8 +209,8 @@ final class TopicConsumer {
         /**
          * The messages after an offset.
          *
-         * @param revision the revision of the read; if there is neither a message nor a gap, no message exists after the
-         *     offset up to this revision
+         * @param revision the revision of the read; if there is neither a message nor a gap, no message exists
+         *     after the offset up to this revision
          */
         record Page(List<TopicMessage> messages, Optional<OffsetGap> gap, long revision) {
             boolean isEnd() {
@@ -286,7 +286,8 @@ final class TopicConsumer {
             return storage.client().kv().async().get(storage.allSegments()).thenCompose(response -> {
                 List<Segment> all = storage.segments(response);
                 if (all.isEmpty()) {
-                    return CompletableFuture.completedFuture(new Page(List.of(), Optional.empty(), response.revision()));
+                    return CompletableFuture.completedFuture(
+                            new Page(List.of(), Optional.empty(), response.revision()));
                 }
                 segment = all.stream()
                         .filter(candidate -> candidate.revision() <= offset)

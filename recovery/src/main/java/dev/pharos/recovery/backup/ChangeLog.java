@@ -1,7 +1,7 @@
 package dev.pharos.recovery.backup;
 
 import dev.pharos.kvstore.model.Event.SubRevision;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
+import dev.pharos.kvstore.mvcc.KeyBucketRow;
 import dev.pharos.wire.proto.pharospb.Accounts;
 import dev.pharos.wire.proto.pharospb.BackupPosition;
 import dev.pharos.wire.proto.pharospb.Changes;

@@ -72,7 +72,8 @@ public record NewCluster(Path database, long revision, long keys, String token, 
                         peerUrls(members, name),
                         RestoreOptions.HashCheck.SKIPPED,
                         new RestoreOptions.Numbers(0, 0)),
-                new ToolLog(silent, Clock.systemUTC()), progress);
+                new ToolLog(silent, Clock.systemUTC()),
+                progress);
         DurableFiles.replace(draft.leaseWait(), leaseWait.toMillis() + "\n");
         if (walDir.isPresent()) {
             // It may be a mount point.

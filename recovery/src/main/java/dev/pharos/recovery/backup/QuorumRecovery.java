@@ -142,8 +142,7 @@ public final class QuorumRecovery {
 
     private void compareWithBackup(String name, StoppedMember best, BackupReader.Source source)
             throws IOException, InterruptedException {
-        if (!source.clusterId(work)
-                .equals(Optional.of(best.log().identity().clusterId()))) {
+        if (!source.clusterId(work).equals(Optional.of(best.log().identity().clusterId()))) {
             throw new IllegalStateException(
                     "--from does not name a continuous backup of this cluster. A recovery makes a new cluster,"
                             + " so if you have already recovered,"
@@ -183,9 +182,11 @@ public final class QuorumRecovery {
     /**
      * Recovers the member of one machine in its data directory. The others join it afterwards.
      *
-     * @param confirmation asks the operator the given question, and throws unless the answer is yes; empty for a dry run
+     * @param confirmation asks the operator the given question, and throws unless the answer is yes; empty for a
+     *     dry run
      */
-    public void recoverInPlace(DataDir dir, Optional<Consumer<String>> confirmation) throws IOException, InterruptedException {
+    public void recoverInPlace(DataDir dir, Optional<Consumer<String>> confirmation)
+            throws IOException, InterruptedException {
         if (dir.isBeingReplaced() || dir.inspect() instanceof DataDirContent.RestoredFromBackup) {
             out.accept(dir.root() + " is recovered already. Start this member as before.");
             return;
@@ -202,7 +203,9 @@ public final class QuorumRecovery {
                 return;
             }
             ClusterMember self = requireOnlyOne(survivor);
-            confirmation.get().accept("This discards the other members permanently. Continue as a single-member cluster?");
+            confirmation
+                    .get()
+                    .accept("This discards the other members permanently. Continue as a single-member cluster?");
             NewCluster cluster = rebuild(survivor);
             String entry =
                     self.peerUrls().stream().map(url -> self.name() + "=" + url).collect(Collectors.joining(","));

@@ -13,8 +13,8 @@ import dev.pharos.kvstore.index.KeyIndex;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.Event.SubRevision;
+import dev.pharos.kvstore.mvcc.KeyBucketRow;
 import dev.pharos.kvstore.mvcc.StoreImport;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
 import dev.pharos.recovery.archive.WorkFolder;
 import dev.pharos.recovery.datadir.DatabaseFileReader;
 import dev.pharos.recovery.datadir.DatabaseWriter;
@@ -58,7 +58,7 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
     private static final long UNKNOWN_TTL_SECONDS = 60;
 
     /** Returns a moment of a database file, which must be {@link Moment.Latest} or a revision. */
-    public static StoreImage of(Path file, Moment moment, WorkFolder work) throws IOException {
+    static StoreImage of(Path file, Moment moment, WorkFolder work) throws IOException {
         SnapshotFile snapshot = SnapshotFile.read(file);
         long revision = moment instanceof Moment.Revision wanted ? wanted.number() : snapshot.revision();
         if (revision < snapshot.oldestRevision() || revision > snapshot.revision()) {
@@ -94,7 +94,7 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
      * committed. A higher revision does not prove that, because a member's log may end with writes that a later leader
      * replaced.
      */
-    public boolean includes(StoreImage committed) {
+    boolean includes(StoreImage committed) {
         return revision >= committed.revision
                 && changes.accountsVersion() >= committed.changes.accountsVersion()
                 && (snapshot.oldestRevision() >= committed.revision

@@ -96,8 +96,8 @@ record MemberDataDir(Path root, Owner owner) {
         }
 
         /**
-         * Takes the lock of etcd, which is a {@code flock}. The JVM has no call for it, so the program {@code flock} holds
-         * it until its input ends.
+         * Takes the lock of etcd, which is a {@code flock}. The JVM has no call for it, so the program {@code flock}
+         * holds it until its input ends.
          */
         static DataDirProcessLock ofEtcd(Path database) {
             List<String> command = List.of(
@@ -122,8 +122,8 @@ record MemberDataDir(Path root, Owner owner) {
                 }
                 return lock;
             } catch (IOException missing) {
-                throw ExitException.error("cannot start the program flock, which checks whether an etcd uses " + database
-                        + "; install util-linux");
+                throw ExitException.error("cannot start the program flock, which checks whether an etcd uses "
+                        + database + "; install util-linux");
             }
         }
 

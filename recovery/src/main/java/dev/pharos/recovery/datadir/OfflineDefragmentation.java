@@ -4,7 +4,7 @@ import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.backend.BackendException;
 import dev.pharos.kvstore.backend.RowBatch;
-import dev.pharos.kvstore.mvcc.record.MetaRow;
+import dev.pharos.kvstore.mvcc.MetaRow;
 import dev.pharos.recovery.datadir.ToolLog.Fields;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.EtcdNumberFormat;
@@ -63,11 +63,10 @@ public final class OfflineDefragmentation {
             case ETCD -> DatabaseRewrite.run(storage, db -> List.copyOf(db.buckets()), progress);
         }
         long after = bytes(storage);
-        log
-                .info(
-                        CALLER,
-                        "finished defragmenting directory",
-                        sizes(storage, after).with("current-db-size-bytes-diff", after - before));
+        log.info(
+                CALLER,
+                "finished defragmenting directory",
+                sizes(storage, after).with("current-db-size-bytes-diff", after - before));
     }
 
     private static Fields sizes(Path storage, long bytes) {

@@ -10,12 +10,30 @@ import dev.pharos.kvstore.bbolt.InMemoryBucket;
 import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
 import dev.pharos.kvstore.bbolt.StoredBucket;
 import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.MemberJson;
+import dev.pharos.kvstore.cluster.V2MembershipJson;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.Event.SubRevision;
+import dev.pharos.kvstore.mvcc.KeyBucketRow;
 import dev.pharos.kvstore.mvcc.StoreImport;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
+import dev.pharos.raft.codec.MembershipChangeCodec;
+import dev.pharos.raft.model.Entry;
+import dev.pharos.raft.model.EntryId;
+import dev.pharos.raft.model.EntryType;
+import dev.pharos.raft.model.HardState;
+import dev.pharos.raft.model.MembershipChange;
+import dev.pharos.raft.model.MembershipChange.Step;
+import dev.pharos.raft.model.MembershipChange.StepKind;
+import dev.pharos.raft.model.MembershipChange.Transition;
+import dev.pharos.raft.model.Payload;
+import dev.pharos.raft.model.Snapshot;
+import dev.pharos.raft.storage.MemberStorage;
+import dev.pharos.raft.storage.SnapshotMarker;
+import dev.pharos.raft.storage.WalOptions;
+import dev.pharos.raft.storage.WalWrite;
+import dev.pharos.raft.storage.disk.FileSystemDisk;
 import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.recovery.datadir.ToolLog.Fields;
 import dev.pharos.runtime.process.ExitException;
@@ -35,7 +53,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Restores a snapshot into a new data directory, with the layout of etcd's own tool: a database, and a log that creates
@@ -101,8 +123,8 @@ public final class SnapshotRestore {
 
     private void requireUnusedDirectories() throws IOException {
         if (!UnfinishedFiles.isUnused(options.dataDir())) {
-            throw ExitException.error(
-                    "data-dir " + GoStringLiterals.quote(options.dataDir().toString()) + " not empty or could not be read");
+            throw ExitException.error("data-dir "
+                    + GoStringLiterals.quote(options.dataDir().toString()) + " not empty or could not be read");
         }
         options.walDir().filter(Files::exists).ifPresent(walDir -> {
             throw ExitException.error("wal-dir " + GoStringLiterals.quote(walDir.toString()) + " exists");
@@ -118,8 +140,8 @@ public final class SnapshotRestore {
             throw ExitException.error("snapshot missing hash but --skip-hash-check=false");
         }
         long bytes = Files.size(snapshot);
-        SnapshotFileDigest.Digests digests = SnapshotFileDigest.digests(
-                snapshot, read -> progress.showPercentage("checking", read, bytes));
+        SnapshotFileDigest.Digests digests =
+                SnapshotFileDigest.digests(snapshot, read -> progress.showPercentage("checking", read, bytes));
         progress.clear();
         if (!digests.match()) {
             throw ExitException.error(
@@ -154,8 +176,7 @@ public final class SnapshotRestore {
             if (options.bump() > 0) {
                 bumpRevision(buckets);
             }
-            DatabaseWriter.write(
-                    new RowProgress(db, progress).watch(buckets.all()), file, progress);
+            DatabaseWriter.write(new RowProgress(db, progress).watch(buckets.all()), file, progress);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         } catch (IllegalArgumentException damage) {
@@ -170,14 +191,13 @@ public final class SnapshotRestore {
             throw ExitException.badArguments(
                     "--bump-revision " + options.bump() + " is too large; the latest revision is already " + latest);
         }
-        log
-                .info(
-                        CALLER,
-                        "bumping latest revision",
-                        new Fields()
-                                .with("latest-revision", latest)
-                                .with("bump-amount", options.bump())
-                                .with("new-latest-revision", raised));
+        log.info(
+                CALLER,
+                "bumping latest revision",
+                new Fields()
+                        .with("latest-revision", latest)
+                        .with("bump-amount", options.bump())
+                        .with("new-latest-revision", raised));
         buckets.raiseTo(raised);
         log.info(CALLER, "marking revision compacted", new Fields().with("revision", raised));
     }
@@ -221,35 +241,31 @@ public final class SnapshotRestore {
     private void log(String message) {
         Path dataDir = options.dataDir();
         Path walDir = options.walDir().orElse(dataDir.resolve("member").resolve("wal"));
-        log
-                .info(
-                        CALLER,
-                        message,
-                        new Fields()
-                                .with("path", snapshot)
-                                .with("wal-dir", walDir)
-                                .with("data-dir", dataDir)
-                                .with("snap-dir", dataDir.resolve("member").resolve("snap"))
-                                .with("initial-memory-map-size", options.mapBytes()));
+        log.info(
+                CALLER,
+                message,
+                new Fields()
+                        .with("path", snapshot)
+                        .with("wal-dir", walDir)
+                        .with("data-dir", dataDir)
+                        .with("snap-dir", dataDir.resolve("member").resolve("snap"))
+                        .with("initial-memory-map-size", options.mapBytes()));
     }
 
     private void logAddedMember(RestoredCluster cluster, ClusterMember member) {
-        log
-                .info(
-                        "membership/cluster",
-                        "added member",
-                        new Fields()
-                                .with(
-                                        "cluster-id",
-                                        Long.toHexString(cluster.identity().clusterId()))
-                                .with("local-member-id", "0")
-                                .with("added-peer-id", member.hexId())
-                                .with(
-                                        "added-peer-peer-urls",
-                                        member.peerUrls().stream()
-                                                .map(ByteText::ofUnicode)
-                                                .toList())
-                                .with("added-peer-is-learner", false));
+        log.info(
+                "membership/cluster",
+                "added member",
+                new Fields()
+                        .with("cluster-id", Long.toHexString(cluster.identity().clusterId()))
+                        .with("local-member-id", "0")
+                        .with("added-peer-id", member.hexId())
+                        .with(
+                                "added-peer-peer-urls",
+                                member.peerUrls().stream()
+                                        .map(ByteText::ofUnicode)
+                                        .toList())
+                        .with("added-peer-is-learner", false));
     }
 
     /**
@@ -270,7 +286,8 @@ public final class SnapshotRestore {
         /**
          * The numeric options.
          *
-         * @param bump how much to raise the latest revision; older revisions then count as compacted. 0 leaves it as it is
+         * @param bump how much to raise the latest revision; older revisions then count as compacted. 0 leaves it
+         *     as it is
          * @param mapBytes the memory map size, which only appears in the log
          */
         public record Numbers(long bump, long mapBytes) {}
@@ -294,7 +311,16 @@ public final class SnapshotRestore {
     private static final class RestoredBuckets {
         /** A server requires that all of them exist. */
         private static final List<String> BUCKETS = List.of(
-                "alarm", "auth", "authRoles", "authUsers", "cluster", "key", "lease", "members", "members_removed", "meta");
+                "alarm",
+                "auth",
+                "authRoles",
+                "authUsers",
+                "cluster",
+                "key",
+                "lease",
+                "members",
+                "members_removed",
+                "meta");
 
         private static final String KEY = "key";
         private static final String META = "meta";
@@ -305,8 +331,8 @@ public final class SnapshotRestore {
 
         private RestoredBuckets(BoltDatabase source) {
             this.keyBucket = source.bucket(KEY)
-                    .orElseThrow(
-                            () -> ExitException.error("the file has no bucket \"key\", so it is not a database of etcd"));
+                    .orElseThrow(() ->
+                            ExitException.error("the file has no bucket \"key\", so it is not a database of etcd"));
             this.meta = DatabaseFileReader.rows(source, META);
             BUCKETS.forEach(name -> buckets.put(name, new InMemoryBucket(name, Map.of())));
             source.buckets().forEach(bucket -> buckets.put(bucket.name(), bucket));
@@ -345,7 +371,8 @@ public final class SnapshotRestore {
 
         /** Raises the latest revision, and marks it as the one of a scheduled compaction. */
         void raiseTo(long revision) {
-            byte[] row = KeyBucketRow.key(Kind.PUT, new SubRevision(revision, 0)).toByteArray();
+            byte[] row =
+                    KeyBucketRow.key(Kind.PUT, new SubRevision(revision, 0)).toByteArray();
             meta.put(StoreImport.SCHEDULED_COMPACTION, row);
             buckets.put(META, new InMemoryBucket(META, meta));
             buckets.put(KEY, new BucketWithExtraRow(keyBucket, Bytes.wrapUnsafe(row)));
@@ -412,6 +439,58 @@ public final class SnapshotRestore {
             public void close() {
                 rows.close();
             }
+        }
+    }
+
+    /** Writes the Raft log of a restored member: a committed entry for each member, and a snapshot after them. */
+    private static final class RestoredLog {
+        private static final long TERM = 1;
+
+        /** The last entry. */
+        static EntryId at(RestoredCluster cluster) {
+            return new EntryId(TERM, cluster.members().size());
+        }
+
+        /** Writes and syncs the log and its snapshot. */
+        static void write(RestoredCluster cluster, Path wal, Path snapshots) throws IOException {
+            List<Entry> entries = entries(cluster);
+            HardState committed = new HardState(TERM, cluster.members().get(0).id(), entries.size());
+            Snapshot snapshot = new Snapshot(
+                    at(cluster), cluster.membership(), Payload.utf8(V2MembershipJson.json(state(cluster))));
+            try (MemberStorage storage = MemberStorage.on(
+                    FileSystemDisk.at(wal),
+                    FileSystemDisk.at(snapshots),
+                    WalOptions.defaults(),
+                    RestoredLog::rejectPreparation)) {
+                var log = storage.create(cluster.identity()).log();
+                log.persist(List.of(WalWrite.of(committed, entries)));
+                storage.snapshots().save(snapshot);
+                log.persist(List.of(WalWrite.of(SnapshotMarker.of(snapshot))));
+            }
+            Files.deleteIfExists(wal.resolve("lock"));
+        }
+
+        /** The log is closed at once, so it needs no spare segment. */
+        private static void rejectPreparation(Runnable preparation) {
+            throw new RejectedExecutionException("no spare segment for " + preparation);
+        }
+
+        private static List<Entry> entries(RestoredCluster cluster) {
+            List<Entry> entries = new ArrayList<>();
+            for (ClusterMember member : cluster.members()) {
+                Payload context = Payload.wrap(MemberJson.write(member).getBytes(UTF_8));
+                Step step = new Step(StepKind.ADD_VOTER, member.id());
+                MembershipChange change = new MembershipChange(Transition.AUTO, List.of(step), context);
+                Payload data = MembershipChangeCodec.encode(EntryType.CHANGE, change);
+                entries.add(new Entry(EntryType.CHANGE, TERM, entries.size() + 1L, data));
+            }
+            return entries;
+        }
+
+        private static ClusterState state(RestoredCluster cluster) {
+            Map<Long, ClusterMember> members =
+                    cluster.members().stream().collect(Collectors.toMap(ClusterMember::id, Function.identity()));
+            return new ClusterState(members, Set.of(), "");
         }
     }
 }

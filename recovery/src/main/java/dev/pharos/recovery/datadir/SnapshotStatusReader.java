@@ -10,7 +10,7 @@ import dev.pharos.kvstore.index.IndexEntry;
 import dev.pharos.kvstore.index.KeyIndex;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event.Kind;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
+import dev.pharos.kvstore.mvcc.KeyBucketRow;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.wire.value.Bytes;

@@ -51,7 +51,8 @@ public final class StorageMigration {
         IF_REFUSED
     }
 
-    private StorageMigration(MemberDataDir directory, StorageVersion target, Force force, ToolLog log, ProgressLine progress) {
+    private StorageMigration(
+            MemberDataDir directory, StorageVersion target, Force force, ToolLog log, ProgressLine progress) {
         this.directory = directory;
         this.target = target;
         this.force = force;
@@ -189,8 +190,6 @@ public final class StorageMigration {
 
         private long lastDowngradeTest;
         private long snapshotIndex;
-
-        private WalVersionDetector() {}
 
         /** The release that the entries after the last snapshot require; empty if they require none. */
         static Optional<StorageVersion> requiredVersion(Path directory) {

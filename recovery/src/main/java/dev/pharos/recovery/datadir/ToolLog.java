@@ -64,7 +64,7 @@ public final class ToolLog {
         line("warn", caller, message, fields);
     }
 
-    public void error(String caller, String message, Fields fields) {
+    void error(String caller, String message, Fields fields) {
         line("error", caller, message, fields);
     }
 

@@ -204,8 +204,8 @@ public record KeyHistory(ClusterAccess cluster, Timeline timeline, KeyRange rang
         NavigableMap<Long, Optional<Instant>> byLastRevision = new TreeMap<>();
         try {
             for (long after = revision; after < present; after = byLastRevision.lastKey()) {
-                var periods =
-                        timeline.get("times", Map.of("after", Long.toString(after))).getAsJsonArray("periods");
+                var periods = timeline.get("times", Map.of("after", Long.toString(after)))
+                        .getAsJsonArray("periods");
                 if (periods.isEmpty()) {
                     break;
                 }

@@ -159,9 +159,9 @@ final class ConfigFileReader {
     }
 
     /**
-     * Converts a YAML value to the text that its flag would have on the command line. Types follow YAML 1.1 and Go's typed
-     * decoding: a number is valid as a string, but a string isn't valid as a number, and a duration is a number of
-     * nanoseconds.
+     * Converts a YAML value to the text that its flag would have on the command line. Types follow YAML 1.1 and Go's
+     * typed decoding: a number is valid as a string, but a string isn't valid as a number, and a duration is a number
+     * of nanoseconds.
      */
     private static final class YamlValueReader {
         private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9][0-9_]*|0[xX][0-9a-fA-F_]+|0o[0-7]+");
@@ -169,8 +169,6 @@ final class ConfigFileReader {
         private static final Pattern TRUE = Pattern.compile("y|Y|yes|Yes|YES|true|True|TRUE|on|On|ON");
         private static final Pattern FALSE = Pattern.compile("n|N|no|No|NO|false|False|FALSE|off|Off|OFF");
         private static final Pattern NULL = Pattern.compile("|~|null|Null|NULL");
-
-        private YamlValueReader() {}
 
         static boolean isNull(Node node) {
             return node instanceof ScalarNode scalar && isPlain(scalar) && matches(NULL, scalar);

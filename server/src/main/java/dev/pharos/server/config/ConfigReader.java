@@ -134,14 +134,12 @@ public final class ConfigReader {
     }
 
     /**
-     * Finds the IPv4 address of the network interface with the default route, at which other machines usually reach this
-     * one.
+     * Finds the IPv4 address of the network interface with the default route, at which other machines usually reach
+     * this one.
      */
     private static final class DefaultRouteAddress {
         private static final Path ROUTES = Path.of("/proc/net/route");
         private static final String DEFAULT_DESTINATION = "00000000";
-
-        private DefaultRouteAddress() {}
 
         static Optional<String> find() {
             try {
@@ -214,8 +212,6 @@ public final class ConfigReader {
                 Write durations as 300ms, 5s or 1h30m, and booleans as --flag or --flag=false.
                 """;
 
-        private HelpText() {}
-
         static String flags(FlagTable table) {
             StringBuilder out = new StringBuilder(HEADER);
             for (FlagGroup group : table.groups()) {
@@ -238,7 +234,8 @@ public final class ConfigReader {
     }
 
     /**
-     * Maps deprecated flags to their replacements, and logs a warning for each flag that is deprecated or has no effect.
+     * Maps deprecated flags to their replacements, and logs a warning for each flag that is deprecated or has no
+     * effect.
      */
     private static final class DeprecatedFlagResolver {
         private static final String GATES = "feature-gates";

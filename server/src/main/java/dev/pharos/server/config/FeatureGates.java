@@ -11,11 +11,6 @@ import java.util.Set;
 public record FeatureGates(Set<FeatureGate> enabled) {
     private static final FeatureGates DEFAULT = of(Map.of());
 
-    /** The default state of every gate. */
-    public static FeatureGates defaults() {
-        return DEFAULT;
-    }
-
     public FeatureGates {
         enabled = Set.copyOf(enabled);
     }

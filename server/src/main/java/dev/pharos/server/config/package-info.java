@@ -1,7 +1,7 @@
 /**
  * The server's configuration: reads arguments, environment variables and a configuration file with etcd's syntax,
- * defaults, checks and error messages, and creates an immutable {@link dev.pharos.server.config.ServerOptions}. {@link
- * dev.pharos.server.config.ConfigReader} is the entry point.
+ * defaults, checks and error messages, and creates an immutable {@link ServerOptions}. {@link ConfigReader} is the
+ * entry point.
  *
  * <pre>
  *  arguments ---> CommandLineReader --+

@@ -101,7 +101,8 @@ public final class CauseAnalysis {
                 .collect(Collectors.joining(", "));
         Optional<String> command = Optional.ofNullable(CURES.get(problem.kind()))
                 .flatMap(cure -> suspects.stream()
-                        .filter(suspect -> cure.isJustified(suspect.row().get(cause.measure()), problem) && canBeLimited(suspect, cause))
+                        .filter(suspect -> cure.isJustified(suspect.row().get(cause.measure()), problem)
+                                && canBeLimited(suspect, cause))
                         .findFirst()
                         .map(suspect -> commandFor(suspect, problem, cure)));
         return Optional.of(new Advice(text, command));
@@ -127,14 +128,9 @@ public final class CauseAnalysis {
             case "user" -> !name.equals("root") && cause.measure() != Measure.WATCHES;
             case "prefix" ->
                 !name.contains("%")
-                        && Stream.of(
-                                        registryFolder,
-                                        DiscoveryKeys.defaults().folder(),
-                                        SiteKeys.COPIES)
+                        && Stream.of(registryFolder, DiscoveryKeys.defaults().folder(), SiteKeys.COPIES)
                                 .noneMatch(kept -> name.startsWith(kept) || kept.startsWith(name));
-            default ->
-                cause.measure() == Measure.UNUSED_LEASES
-                        && !hasUsers;
+            default -> cause.measure() == Measure.UNUSED_LEASES && !hasUsers;
         };
     }
 
@@ -145,7 +141,8 @@ public final class CauseAnalysis {
         ToDoubleFunction<Usage> ofPrefix = cause.measure() == Measure.WATCHES
                 ? row -> amount.applyAsDouble(row) * (double) row.get(Measure.WRITES)
                 : amount;
-        Optional<Suspect> folder = heaviest("prefix", ClusterUsage.prefixes(table, List.of(Dimension.FOLDER)), ofPrefix);
+        Optional<Suspect> folder =
+                heaviest("prefix", ClusterUsage.prefixes(table, List.of(Dimension.FOLDER)), ofPrefix);
         ToDoubleFunction<Usage> share =
                 cause.measure() == Measure.WATCHES ? row -> (double) row.get(Measure.WRITES) : amount;
         double ofFolder = folder.map(one -> share.applyAsDouble(one.row())).orElse(0.0);

@@ -122,7 +122,7 @@ public final class ClusterMonitor implements AutoCloseable {
         }
     }
 
-    public MemberReporter reporter() {
+    MemberReporter reporter() {
         return reporter;
     }
 

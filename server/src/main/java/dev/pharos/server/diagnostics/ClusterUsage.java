@@ -1,5 +1,6 @@
 package dev.pharos.server.diagnostics;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.collect.Maps;
@@ -18,7 +19,7 @@ import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.kvstore.watch.WatchHub;
-import dev.pharos.kvstore.watch.protocol.OpenWatches;
+import dev.pharos.kvstore.watch.WatchHub.OpenWatches;
 import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
@@ -47,7 +48,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
@@ -136,10 +136,10 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
     @Override
     public ExchangeListener handle(HttpServerExchange exchange) {
         Window window = exchange.head().path().endsWith(Window.HOUR.label()) ? Window.HOUR : Window.MINUTE;
-        Future<?> unused = report(window)
+        detach(report(window)
                 .thenApply(table -> CompleteHttpResponse.json(200, toJson(table)))
                 .exceptionally(stopping -> CompleteHttpResponse.empty(503))
-                .thenAccept(exchange::respond);
+                .thenAccept(exchange::respond));
         return ExchangeListener.IGNORING;
     }
 
@@ -265,8 +265,8 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
     }
 
     /**
-     * Counts what the store holds for each prefix, only while somebody asks. The first count reads the whole history, and
-     * later ones only what is new, until the next compaction. Thread-safe.
+     * Counts what the store holds for each prefix, only while somebody asks. The first count reads the whole history,
+     * and later ones only what is new, until the next compaction. Thread-safe.
      *
      * <p>The history of a prefix is what was written since the compaction and isn't live. That leaves out at most one
      * older version of each key.
@@ -280,7 +280,8 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
         private static final int REST_FACTOR = 20;
 
         private final Supplier<MvccStore> stores;
-        private final ExecutorService thread = Executors.newSingleThreadExecutor(new DefaultThreadFactory("usage", true));
+        private final ExecutorService thread =
+                Executors.newSingleThreadExecutor(new DefaultThreadFactory("usage", true));
 
         /** Guarded by {@code this}. */
         private CompletableFuture<UsageTable> count = CompletableFuture.completedFuture(new UsageTable(MAX_NAMES));

@@ -31,7 +31,7 @@ public record MemberReport(
      * @param backupMillis when it last sent a backup; 0 if it never has
      * @param hasOldData whether it had keys so long ago that they should be in a backup
      */
-    public record Health(
+    record Health(
             long memoryPercent,
             long syncMillis,
             Map<String, Long> roundTripMillis,
@@ -41,7 +41,7 @@ public record MemberReport(
             long backupMillis,
             boolean hasOldData,
             Progress earlier) {
-        public Health {
+        Health {
             roundTripMillis = Map.copyOf(roundTripMillis);
             requireNonNull(lastMinute);
             requireNonNull(earlier);
@@ -54,10 +54,10 @@ public record MemberReport(
      * @param appliedIndex -1 if it has started or received a snapshot since
      * @param failedProposals since then
      */
-    public record Progress(long committedIndex, long appliedIndex, long failedProposals) {}
+    record Progress(long committedIndex, long appliedIndex, long failedProposals) {}
 
     /** What has happened in some time: growth of the store, events that were sent, and refused calls. */
-    public record Totals(long seconds, long grownBytes, long revisions, long events, long refusals) {
+    record Totals(long seconds, long grownBytes, long revisions, long events, long refusals) {
         Totals since(Totals start) {
             return new Totals(
                     seconds - start.seconds,
@@ -75,13 +75,13 @@ public record MemberReport(
      * @param openUrls where other machines can connect as clients without a certificate
      * @param plaintextUrls those of them without TLS
      */
-    public record Settings(
+    record Settings(
             boolean hasOpenPeerPort,
             List<String> openUrls,
             List<String> plaintextUrls,
             List<String> unsafeFlags,
             List<String> others) {
-        public Settings {
+        Settings {
             openUrls = List.copyOf(openUrls);
             plaintextUrls = List.copyOf(plaintextUrls);
             unsafeFlags = List.copyOf(unsafeFlags);

@@ -1,6 +1,5 @@
 /**
- * {@link dev.pharos.server.embedded.LocalCluster} starts one or more real members inside a JVM, for tests and
- * experiments.
+ * {@link LocalCluster} starts one or more real members inside a JVM, for tests and experiments.
  *
  * <p>Threads: the thread that owns the cluster, unless a class says otherwise.
  */

@@ -1,5 +1,7 @@
 package dev.pharos.server.network;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.ExponentialBackoff;
@@ -29,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * <p>gRPC writes and counts the length of the whole message with the first chunk. The other chunks follow on the same
  * HTTP/2 stream without gRPC. Owned by the event loop of the connection; a worker reads the chunks.
  */
-// A failed write shows as the end of the call.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class ChunkedResponseWriter {
     private static final System.Logger LOG = System.getLogger(ChunkedResponseWriter.class.getName());
     private static final LogThrottle THROTTLE = new LogThrottle();
@@ -108,7 +108,7 @@ final class ChunkedResponseWriter {
     }
 
     private void retry(Runnable step) {
-        http2.loop().schedule(step, backoff.nextDelay().toNanos(), TimeUnit.NANOSECONDS);
+        detach(http2.loop().schedule(step, backoff.nextDelay().toNanos(), TimeUnit.NANOSECONDS));
     }
 
     /** Reads a chunk on a worker. {@link #isReading} stays true until the event loop has received the result. */

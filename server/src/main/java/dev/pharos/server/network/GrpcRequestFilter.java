@@ -1,12 +1,13 @@
 package dev.pharos.server.network;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.Tenant;
 import io.grpc.Status;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -65,8 +66,7 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
                         && stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL
                         && (!(stream.getProperty(accountKey) instanceof Account account) || account.isOverdrawn())) {
                     ctx.executor().execute(() -> {
-                        ChannelFuture unused =
-                                grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise());
+                        detach(grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise()));
                         ctx.flush();
                     });
                 }
@@ -199,10 +199,9 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
 
     /** Sends the response without waiting for the rest of the request. */
     private void refuse(ChannelHandlerContext ctx, int streamId, Http2Headers responseHeaders, boolean endOfStream) {
-        ChannelFuture unusedWrite =
-                grpc.encoder().writeHeaders(ctx, streamId, responseHeaders, 0, true, ctx.newPromise());
+        detach(grpc.encoder().writeHeaders(ctx, streamId, responseHeaders, 0, true, ctx.newPromise()));
         if (!endOfStream) {
-            ChannelFuture unusedReset = grpc.resetStream(ctx, streamId, Http2Error.NO_ERROR.code(), ctx.newPromise());
+            detach(grpc.resetStream(ctx, streamId, Http2Error.NO_ERROR.code(), ctx.newPromise()));
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.server.network;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.server.network.ListenerProtocols.HttpPipeline;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,8 +13,6 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** The open HTTP/1.1 connections of one listener. Thread-safe. */
-// The group removes closed channels by itself.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class HttpConnectionGroup {
     private final HttpPipeline http;
 
@@ -34,16 +34,16 @@ final class HttpConnectionGroup {
     }
 
     void closeGracefully() {
-        open.close();
+        detach(open.close());
     }
 
     void closeImmediately() {
         for (Channel channel : open) {
             ChannelHandlerContext first = channel.pipeline().firstContext();
             if (first == null) {
-                channel.close();
+                detach(channel.close());
             } else {
-                first.close();
+                detach(first.close());
             }
         }
     }

@@ -1,5 +1,7 @@
 package dev.pharos.server.network;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.server.network.limits.ReceiveAccount;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.wire.error.EtcdError;
@@ -9,7 +11,6 @@ import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledHeapByteBuf;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
@@ -373,8 +374,8 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
             Http2Headers end = stream.isHeadersSent()
                     ? GrpcRequestFilter.trailers(status.getCode(), message)
                     : GrpcRequestFilter.responseHeaders(200, status.getCode(), message);
-            ChannelFuture unusedWrite = grpc.encoder().writeHeaders(ctx, stream.id(), end, 0, true, ctx.newPromise());
+            detach(grpc.encoder().writeHeaders(ctx, stream.id(), end, 0, true, ctx.newPromise()));
         }
-        ChannelFuture unusedReset = grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise());
+        detach(grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise()));
     }
 }

@@ -80,7 +80,7 @@ public record ListenOptions(
                 reuse);
     }
 
-    public ListenOptions withProtocolTimeout(Duration timeout) {
+    ListenOptions withProtocolTimeout(Duration timeout) {
         return new ListenOptions(
                 addresses,
                 maxInboundMessageBytes,
@@ -107,8 +107,8 @@ public record ListenOptions(
     /**
      * Keepalive rules for gRPC connections.
      *
-     * @param minClientInterval shortest time between a client's pings; a client that violates it three times in a row is
-     *     disconnected with {@code too_many_pings}. Without an open call, only one ping in two hours is allowed
+     * @param minClientInterval shortest time between a client's pings; a client that violates it three times in a
+     *     row is disconnected with {@code too_many_pings}. Without an open call, only one ping in two hours is allowed
      * @param serverInterval time without traffic after which the server pings; zero means never
      * @param serverTimeout how long the server waits for the response to its ping
      */
@@ -120,7 +120,7 @@ public record ListenOptions(
             REFUSED
         }
 
-        public static KeepAlive standard() {
+        static KeepAlive standard() {
             return new KeepAlive(Duration.ofSeconds(5), Duration.ofHours(2), Duration.ofSeconds(20), IdlePings.REFUSED);
         }
     }
@@ -128,12 +128,13 @@ public record ListenOptions(
     /** Socket options that let a listening socket share its address. */
     public enum SocketReuse {
         /**
-         * {@code SO_REUSEPORT}: several sockets may listen on the port, and the kernel distributes connections among them.
+         * {@code SO_REUSEPORT}: several sockets may listen on the port, and the kernel distributes connections among
+         * them.
          */
         PORT,
         /**
-         * {@code SO_REUSEADDR}: the address may still have closing connections of an earlier socket. On Unix systems this
-         * is always on.
+         * {@code SO_REUSEADDR}: the address may still have closing connections of an earlier socket. On Unix systems
+         * this is always on.
          */
         ADDRESS
     }

@@ -59,11 +59,6 @@ public final class ListenerGroup {
         return new ListenerGroup(options, List.copyOf(opened));
     }
 
-    /** The ports in the order of the addresses; -1 for a Unix socket. */
-    public List<Integer> ports() {
-        return listeners.stream().map(BoundListener::port).toList();
-    }
-
     /** The port of the first address. */
     public int port() {
         return listeners.get(0).port();
@@ -159,7 +154,8 @@ public final class ListenerGroup {
                         }
                     });
             loops.options(address, options.reuse()).forEach(option -> bootstrap.option(option, true));
-            ChannelFuture bound = bootstrap.bind(EventLoops.socketAddress(address)).awaitUninterruptibly();
+            ChannelFuture bound =
+                    bootstrap.bind(EventLoops.socketAddress(address)).awaitUninterruptibly();
             if (!bound.isSuccess()) {
                 throw ListenException.bind(address, bound.cause());
             }

@@ -1,12 +1,13 @@
 package dev.pharos.server.network;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalWriteBufferingAndExceptionHandlerUtils;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -27,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * Detects the protocol of a connection from its first bytes, installs the handlers for it and removes itself. Owned by
  * the event loop of the connection.
  */
-// The pipeline shows that the channel is closed.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class ProtocolSniffer extends ByteToMessageDecoder {
     private static final ProtocolNegotiationEvent NEGOTIATION_START = InternalProtocolNegotiationEvent.getDefault();
 
@@ -114,8 +113,9 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     }
 
     /**
-     * Combines the many small buffers of HTTP/2 frames into one until the next flush. The kernel and Netty's queue handle
-     * one buffer of a few kilobytes much faster than hundreds of tiny ones. Owned by the event loop of the connection.
+     * Combines the many small buffers of HTTP/2 frames into one until the next flush. The kernel and Netty's queue
+     * handle one buffer of a few kilobytes much faster than hundreds of tiny ones. Owned by the event loop of the
+     * connection.
      */
     static final class WriteConsolidationHandler extends ChannelOutboundHandlerAdapter {
         private static final int SMALL_BYTES = 1024;
@@ -128,7 +128,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
         public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
             if (!(message instanceof ByteBuf small) || small.readableBytes() > SMALL_BYTES) {
                 writeBuffer(ctx);
-                ChannelFuture unused = ctx.write(message, promise);
+                detach(ctx.write(message, promise));
                 return;
             }
             ByteBuf target = buffer;
@@ -156,7 +156,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
         @Override
         public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
             writeBuffer(ctx);
-            ChannelFuture unused = ctx.close(promise);
+            detach(ctx.close(promise));
         }
 
         @Override

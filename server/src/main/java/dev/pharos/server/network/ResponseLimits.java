@@ -41,7 +41,7 @@ public final class ResponseLimits {
     }
 
     /** Returns limits for a listener that is not a part of a member's memory plan. */
-    public static ResponseLimits defaults(FairExecutor worker) {
+    static ResponseLimits defaults(FairExecutor worker) {
         return new ResponseLimits(worker, new FairBudget(STANDALONE_BYTES), new FairBudget(STANDALONE_BYTES));
     }
 

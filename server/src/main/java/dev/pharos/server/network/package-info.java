@@ -1,6 +1,6 @@
 /**
- * The network listeners: {@link dev.pharos.server.network.ListenerGroup} binds addresses and serves gRPC, HTTP/1.1 or
- * both on each. The first bytes of a connection show its protocol:
+ * The network listeners: {@link ListenerGroup} binds addresses and serves gRPC, HTTP/1.1 or both on each. The first
+ * bytes of a connection show its protocol:
  *
  * <pre>
  *   accepted --- complete HTTP/2 preface ---------> gRPC's handlers

@@ -154,7 +154,8 @@ public final class FailpointDisk implements Disk {
 
         /** Record names start with {@code TERM-INDEX.snap}; the name of the database is {@code INDEX.snap.db}. */
         private boolean isReceivedSnapshot(String name) {
-            return name.length() > INDEX_END && disk.list().contains(name.substring(INDEX_START, INDEX_END) + ".snap.db");
+            return name.length() > INDEX_END
+                    && disk.list().contains(name.substring(INDEX_START, INDEX_END) + ".snap.db");
         }
 
         @Override

@@ -18,6 +18,7 @@ import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.LeaderClient;
 import dev.pharos.kvstore.operations.LeaderForwarder;
 import dev.pharos.kvstore.operations.LeaseOperations;
+import dev.pharos.kvstore.operations.LockWaiters;
 import dev.pharos.kvstore.operations.MaintenanceOperations;
 import dev.pharos.kvstore.operations.MaintenanceOperations.LeaderTransfer;
 import dev.pharos.kvstore.operations.MaintenanceOperations.StoreMaintenance;
@@ -27,11 +28,10 @@ import dev.pharos.kvstore.operations.QueueClaims;
 import dev.pharos.kvstore.operations.QuotaEnforcer;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
-import dev.pharos.kvstore.operations.TurnWaits;
 import dev.pharos.kvstore.operations.WriteGate;
 import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.kvstore.watch.WatchHub;
-import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
+import dev.pharos.kvstore.watch.WatchMessage.ResponseOrigin;
 import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.server.api.followers.FollowerService;
 import dev.pharos.server.api.grpc.AuthService;
@@ -105,7 +105,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     private final QuotaEnforcer quota;
     private final WriteGate gate;
     private final WatchHub hub;
-    private final TurnWaits turns;
+    private final LockWaiters turns;
     private final ActiveStore store;
     private final List<ServerServiceDefinition> definitions;
 
@@ -298,9 +298,9 @@ public final class GrpcServiceSet implements AutoCloseable {
     }
 
     /** The calls that wait for a change of the store: watches, contenders for locks, and consumers of queues. */
-    public record WaitingCalls(WatchHub hub, TurnWaits turns, QueueClaims claims) implements ChangeBatchListener {
+    public record WaitingCalls(WatchHub hub, LockWaiters turns, QueueClaims claims) implements ChangeBatchListener {
         public WaitingCalls(WatchHub hub, Executor background) {
-            this(hub, new TurnWaits(background), new QueueClaims());
+            this(hub, new LockWaiters(background), new QueueClaims());
         }
 
         @Override
@@ -318,7 +318,8 @@ public final class GrpcServiceSet implements AutoCloseable {
     }
 
     /**
-     * What the gRPC services of a member need beside its store: threads, memory, options, and access to the other members.
+     * What the gRPC services of a member need beside its store: threads, memory, options, and access to the other
+     * members.
      */
     public record ServiceContext(
             WorkerPools pools,
@@ -381,7 +382,7 @@ public final class GrpcServiceSet implements AutoCloseable {
 
         private final PeerClient client;
 
-        public HttpLeaderClient(PeerClient client) {
+        HttpLeaderClient(PeerClient client) {
             this.client = client;
         }
 
@@ -391,8 +392,9 @@ public final class GrpcServiceSet implements AutoCloseable {
             return handleRejection(
                     client.renew(leader, lease),
                     rejection -> rejection.status() == NOT_FOUND
-                            ? CompletableFuture.completedFuture(
-                                    LeaseKeepAliveResponse.newBuilder().setID(lease).build())
+                            ? CompletableFuture.completedFuture(LeaseKeepAliveResponse.newBuilder()
+                                    .setID(lease)
+                                    .build())
                             : CompletableFuture.failedFuture(rejection));
         }
 
@@ -408,7 +410,8 @@ public final class GrpcServiceSet implements AutoCloseable {
         }
 
         @Override
-        public CompletionStage<LeaseTimeToLiveResponse> timeToLive(ClusterMember leader, LeaseTimeToLiveRequest request) {
+        public CompletionStage<LeaseTimeToLiveResponse> timeToLive(
+                ClusterMember leader, LeaseTimeToLiveRequest request) {
             return handleRejection(
                     client.timeToLive(leader, request),
                     rejection -> rejection.status() == NOT_FOUND

@@ -1,5 +1,7 @@
 package dev.pharos.server.process;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
@@ -10,15 +12,15 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.kvstore.operations.LeaseOperations;
-import dev.pharos.kvstore.operations.TurnWaits;
+import dev.pharos.kvstore.operations.LockWaiters;
 import dev.pharos.kvstore.watch.WatchHub;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions.LeaderRequirement;
+import dev.pharos.kvstore.watch.WatchMessage;
+import dev.pharos.kvstore.watch.WatchMessage.ResponseOrigin;
+import dev.pharos.kvstore.watch.WatchSink;
+import dev.pharos.kvstore.watch.WatchSpec;
 import dev.pharos.kvstore.watch.WatchStreamHandle;
-import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
-import dev.pharos.kvstore.watch.protocol.WatchMessage;
-import dev.pharos.kvstore.watch.protocol.WatchSink;
-import dev.pharos.kvstore.watch.protocol.WatchSpec;
-import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
-import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
 import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.api.locks.LocalKvClient;
 import dev.pharos.wire.error.EtcdError;
@@ -51,7 +53,7 @@ final class InProcessKvClient implements LocalKvClient {
     private final KvOperations kv;
     private final LeaseOperations leases;
     private final WatchHub hub;
-    private final TurnWaits turns;
+    private final LockWaiters turns;
     private final Principal principal;
     private final Account memory;
     private final FairExecutor workers;
@@ -61,7 +63,7 @@ final class InProcessKvClient implements LocalKvClient {
             KvOperations kv,
             LeaseOperations leases,
             WatchHub hub,
-            TurnWaits turns,
+            LockWaiters turns,
             Principal caller,
             Account memory,
             FairExecutor workers) {
@@ -127,13 +129,13 @@ final class InProcessKvClient implements LocalKvClient {
     }
 
     @Override
-    public CompletableFuture<ResponseHeader> awaitTurn(TurnWaits.Contender contender, Freshness freshness) {
+    public CompletableFuture<ResponseHeader> awaitTurn(LockWaiters.Contender contender, Freshness freshness) {
         CompletableFuture<Long> turn = turns.await(kv, contender, freshness, memory.tenant(), workers);
         CompletableFuture<ResponseHeader> authorized = turn.thenApply(revision -> {
             authorizer().require(Access.READ, contender.range());
             return kv.member().header(revision);
         });
-        CompletableFuture<?> unused = authorized.whenComplete((header, failure) -> turn.cancel(false));
+        detach(authorized.whenComplete((header, failure) -> turn.cancel(false)));
         return authorized;
     }
 

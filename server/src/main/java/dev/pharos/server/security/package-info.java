@@ -1,6 +1,6 @@
 /**
  * Authentication: passwords, the throttling of guesses, simple tokens, JSON web tokens, and users from certificates.
- * Start at {@link dev.pharos.server.security.Authenticator}.
+ * Start at {@link Authenticator}.
  *
  * <p>Threads: thread-safe. Passwords are hashed on the threads {@code password-hash}; the thread {@code jwt} signs
  * tokens and reloads their keys.

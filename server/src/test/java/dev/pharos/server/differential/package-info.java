@@ -1,6 +1,5 @@
 /**
- * A comparison of this server with a real etcd: both get the same random requests ({@link
- * dev.pharos.server.differential.DifferentialTest}).
+ * A comparison of this server with a real etcd: both get the same random requests ({@link DifferentialTest}).
  *
  * <p>Threads: the test's own; events of watches are recorded on gRPC's threads.
  */

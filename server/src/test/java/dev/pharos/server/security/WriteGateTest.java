@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.Message;
-import dev.pharos.formats.internal.QueueFolders;
+import dev.pharos.formats.internal.QueuePrefixes;
 import dev.pharos.server.RecordingStreamObserver;
 import dev.pharos.server.api.v2.V2Client;
 import dev.pharos.server.blackbox.Connection;
@@ -126,7 +126,7 @@ final class WriteGateTest {
         root.call("DeleteRange", "key: 'sites.links/a/report'");
         root.call("DeleteRange", "key: '%s/' range_end: '%1$s0'".formatted(prefix));
         root.call("LeaseGrant", "ID: 1 TTL: 600");
-        root.call("Put", "key: '" + prefix + "/q" + QueueFolders.ITEMS + "1'");
+        root.call("Put", "key: '" + prefix + "/q" + QueuePrefixes.ITEMS + "1'");
         keyRevision = ((PutResponse) root.call("Put", "key: '" + prefix + "/k'"))
                 .getHeader()
                 .getRevision();

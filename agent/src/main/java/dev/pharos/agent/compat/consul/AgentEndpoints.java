@@ -71,7 +71,7 @@ final class AgentEndpoints {
                         .orElse(DONE);
             case "check/update/" -> {
                 JsonFields update = call.body();
-                yield report(call, Check.parseStatus(update.text("Status")), update.text("Output"));
+                yield report(call, ConsulCheck.parseStatus(update.text("Status")), update.text("Output"));
             }
             case "check/pass/" -> report(call, Health.PASSING, call.text("note"));
             case "check/warn/" -> report(call, Health.DEGRADED, call.text("note"));
@@ -148,7 +148,7 @@ final class AgentEndpoints {
         require(!call.text("enable").isEmpty(), "Missing value for enable");
         boolean isEnabled = call.flag("enable");
         Entry entry = writable(call, id);
-        Check check = Check.maintenance(id, call.text("reason"));
+        ConsulCheck check = ConsulCheck.maintenance(id, call.text("reason"));
         if (entry.checks().containsKey(check.id()) == isEnabled) {
             return DONE;
         }
@@ -305,7 +305,7 @@ final class AgentEndpoints {
         Health worst =
                 found.stream().map(this::healthOf).reduce(Health::orWorse).orElse(Health.FAILING);
         List<JsonObject> items = found.stream()
-                .map(entry -> object("AggregatedStatus", Check.statusOf(healthOf(entry)))
+                .map(entry -> object("AggregatedStatus", ConsulCheck.statusOf(healthOf(entry)))
                         .with("Service", serviceOf(entry).toJson())
                         .with(
                                 "Checks",
@@ -319,10 +319,10 @@ final class AgentEndpoints {
                 : items.isEmpty() ? object("AggregatedStatus", "critical").build() : items.get(0);
         Reply body = call.text("format").equals("text")
                         || call.request().header("Accept").startsWith("text/plain")
-                ? Reply.of(200, "text/plain", Check.statusOf(worst).getBytes(StandardCharsets.UTF_8))
+                ? Reply.of(200, "text/plain", ConsulCheck.statusOf(worst).getBytes(StandardCharsets.UTF_8))
                 : call.reply(json);
         int status = found.isEmpty() ? 404 : worst == Health.PASSING ? 200 : worst == Health.DEGRADED ? 429 : 503;
-        String reason = found.isEmpty() ? "Not found" : Check.statusOf(worst);
+        String reason = found.isEmpty() ? "Not found" : ConsulCheck.statusOf(worst);
         return new Reply(status, body.headers(), body.body()).with(Map.of("X-Consul-Reason", reason));
     }
 
@@ -345,7 +345,7 @@ final class AgentEndpoints {
 
     private Health healthOf(Entry entry) {
         return Stream.concat(entry.states().stream(), local.get(LocalServices.NODE).states().stream())
-                .map(Check::health)
+                .map(ConsulCheck::health)
                 .reduce(Health.PASSING, Health::orWorse);
     }
 }

@@ -163,7 +163,7 @@ final class CatalogQuery {
             case HEALTH_CHECKS ->
                 list(allChecks(entries, nodes, state)
                         .filter(check -> !text(check, "ServiceID").isEmpty()
-                                && !text(check, "CheckID").startsWith(Check.OF_NODE)));
+                                && !text(check, "CheckID").startsWith(ConsulCheck.OF_NODE)));
             case HEALTH_STATE ->
                 list(allChecks(entries, nodes, state)
                         .filter(check -> call.argument().equals("any")
@@ -213,13 +213,13 @@ final class CatalogQuery {
         nodes.values().forEach(node -> byNode.putIfAbsent(node.name(), List.of()));
         return byNode.entrySet().stream().flatMap(node -> {
             List<Entry> own = node.getValue();
-            List<Check> shared = own.stream()
+            List<ConsulCheck> shared = own.stream()
                     .limit(1)
                     .flatMap(entry -> entry.shown().checks().stream())
                     .filter(check -> own.stream()
                             .allMatch(entry -> entry.shown().checks().stream().anyMatch(check::isSameOfNode)))
                     .toList();
-            Stream<Listed> ofNode = Stream.concat(shared.stream(), Stream.of(Check.NODE_ALIVE))
+            Stream<Listed> ofNode = Stream.concat(shared.stream(), Stream.of(ConsulCheck.NODE_ALIVE))
                     .map(check -> new Listed(check, null, state.firstIndex(), state.firstIndex()));
             Stream<Listed> ofServices = own.stream()
                     .flatMap(entry -> entry.shown().checks().stream()
@@ -239,7 +239,7 @@ final class CatalogQuery {
         });
     }
 
-    private record Listed(Check check, @Nullable ConsulService service, long createIndex, long modifyIndex) {}
+    private record Listed(ConsulCheck check, @Nullable ConsulService service, long createIndex, long modifyIndex) {}
 
     /** Scripts expect the name {@code consul}. It has no instances here. */
     private JsonElement names(List<Entry> entries, boolean hasOwnName) {
@@ -284,8 +284,9 @@ final class CatalogQuery {
 
     private static List<JsonObject> checks(Entry entry) {
         ConsulInstance shown = entry.shown();
-        return Stream.concat(shown.checks().stream(), Stream.of(Check.NODE_ALIVE))
-                .sorted(Comparator.comparing((Check check) -> !check.isOfNode()).thenComparing(Check::id))
+        return Stream.concat(shown.checks().stream(), Stream.of(ConsulCheck.NODE_ALIVE))
+                .sorted(Comparator.comparing((ConsulCheck check) -> !check.isOfNode())
+                        .thenComparing(ConsulCheck::id))
                 .map(check ->
                         check.toJson(shown.node().name(), shown.service(), entry.createIndex(), entry.modifyIndex()))
                 .toList();

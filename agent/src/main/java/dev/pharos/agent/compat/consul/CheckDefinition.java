@@ -47,7 +47,7 @@ import javax.net.ssl.SSLContext;
  * @param probe what any other check calls
  * @param deregisterAfter zero for never
  */
-record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> probe, Duration deregisterAfter) {
+record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Target> probe, Duration deregisterAfter) {
     private static final List<String> TYPES = List.of("TTL", "HTTP", "TCP", "GRPC");
     private static final List<String> COMMANDS = List.of("Args", "ScriptArgs", "Script", "DockerContainerID", "Shell");
     private static final List<String> OTHER_TYPES = List.of("AliasService", "AliasNode", "H2PING", "UDP", "OSService");
@@ -74,7 +74,7 @@ record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> 
     }
 
     /** A check that never changes, such as that of maintenance. */
-    static CheckDefinition fixed(Check state) {
+    static CheckDefinition fixed(ConsulCheck state) {
         return new CheckDefinition(state, "{}", Duration.ZERO, Optional.empty(), Duration.ZERO);
     }
 
@@ -92,15 +92,17 @@ record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> 
         List<String> types = TYPES.stream().filter(fields::has).toList();
         require(types.size() == 1, "Invalid check: it needs exactly one of " + TYPES);
         String type = types.get(0);
-        Check state = new Check(
+        ConsulCheck state = new ConsulCheck(
                 fields.text("CheckID", fields.text("ID", id)),
                 fields.text("Name", name),
                 fields.text("Notes"),
                 type.toLowerCase(Locale.ROOT),
-                Check.parseStatus(fields.text("Status", "critical")),
+                ConsulCheck.parseStatus(fields.text("Status", "critical")),
                 "",
                 isOfNode);
-        require(!Check.RESERVED.matcher(state.id()).matches(), "Invalid check: the ID " + state.id() + " is reserved");
+        require(
+                !ConsulCheck.RESERVED.matcher(state.id()).matches(),
+                "Invalid check: the ID " + state.id() + " is reserved");
         Duration ttl = duration(fields, "TTL", Duration.ZERO);
         require(!type.equals("TTL") || !ttl.isZero(), "Invalid check: TTL must be > 0 for TTL checks");
         Duration deregisterAfter = duration(fields, "DeregisterCriticalServiceAfter", Duration.ZERO);
@@ -270,7 +272,7 @@ record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> 
 
     /** Reads what {@link #toStored} has written. */
     static CheckDefinition fromStored(JsonFields fields) {
-        Check state = Check.fromStored(fields);
+        ConsulCheck state = ConsulCheck.fromStored(fields);
         return fields.has("Definition")
                 ? parse(fields.object("Definition"), state.id(), state.name(), state.isOfNode())
                         .with(state)
@@ -283,7 +285,7 @@ record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> 
         return stored;
     }
 
-    CheckDefinition with(Check other) {
+    CheckDefinition with(ConsulCheck other) {
         return new CheckDefinition(other, json, ttl, probe, deregisterAfter);
     }
 }

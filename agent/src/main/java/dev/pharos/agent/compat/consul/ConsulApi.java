@@ -1,6 +1,8 @@
 package dev.pharos.agent.compat.consul;
 
-import dev.pharos.agent.compat.Front;
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
+import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.GuardedView;
 import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.agent.compat.User;
@@ -65,7 +67,7 @@ public final class ConsulApi implements HttpService.Handler {
 
     private record Members(String leader, List<String> peers) {}
 
-    private final Front front;
+    private final CompatibilityServer front;
     private final Client cluster;
     private final LocalServices local;
     private final ParkedQueries parked;
@@ -79,7 +81,7 @@ public final class ConsulApi implements HttpService.Handler {
      *
      * @param cluster the agent's own client, which is only asked for the members
      */
-    public ConsulApi(Front front, Client cluster, LocalServices local) {
+    public ConsulApi(CompatibilityServer front, Client cluster, LocalServices local) {
         this.front = front;
         this.cluster = cluster;
         this.local = local;
@@ -110,12 +112,12 @@ public final class ConsulApi implements HttpService.Handler {
 
     /** Only a rejection by the cluster ends a registration. An outage or an overload does not. */
     private void reviewOwners() {
-        Future<?> unused = CompletableFuture.supplyAsync(local::tokens, local.thread())
-                .thenAcceptAsync(tokens -> tokens.forEach(this::reviewOwner), front.loop());
+        detach(CompletableFuture.supplyAsync(local::tokens, local.thread())
+                .thenAcceptAsync(tokens -> tokens.forEach(this::reviewOwner), front.loop()));
     }
 
     private void reviewOwner(String token) {
-        Future<?> unused = front.userOf(token)
+        detach(front.userOf(token)
                 .whenCompleteAsync(
                         (user, failure) -> {
                             if (failure == null
@@ -124,7 +126,7 @@ public final class ConsulApi implements HttpService.Handler {
                                 local.review(token, Optional.ofNullable(user));
                             }
                         },
-                        local.thread());
+                        local.thread()));
     }
 
     private void route(String methods, String path, Function<ConsulRequest, CompletableFuture<Reply>> action) {

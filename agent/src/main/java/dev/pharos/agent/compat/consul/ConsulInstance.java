@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** Translates between an instance of the registry and Consul's node, service and checks. */
-record ConsulInstance(Node node, ConsulService service, List<Check> checks) {
+record ConsulInstance(Node node, ConsulService service, List<ConsulCheck> checks) {
     private static final String NODE = "node";
     private static final String SECURE_PORT = "https";
 
@@ -75,7 +75,7 @@ record ConsulInstance(Node node, ConsulService service, List<Check> checks) {
      * @param zone counts if the metadata names none
      */
     ServiceInstance toRegistry(String zone, Instant registeredAt) {
-        InstanceStatus status = Check.worstOf(checks);
+        InstanceStatus status = ConsulCheck.worstOf(checks);
         Map<String, String> metadata = new HashMap<>(service.meta());
         metadata.keySet()
                 .removeAll(Set.of(InstanceAttributes.SITE, InstanceAttributes.HEALTH, InstanceAttributes.WAN_ADDRESS));
@@ -93,7 +93,9 @@ record ConsulInstance(Node node, ConsulService service, List<Check> checks) {
                                 .with("Service", service.toJson())
                                 .with(
                                         "Checks",
-                                        checks.stream().map(Check::toStored).toList()))
+                                        checks.stream()
+                                                .map(ConsulCheck::toStored)
+                                                .toList()))
                 .build();
         int port = service.address().port();
         return new ServiceInstance(
@@ -130,7 +132,7 @@ record ConsulInstance(Node node, ConsulService service, List<Check> checks) {
     private Optional<String> reason() {
         return checks.stream()
                 .filter(check -> check.health() != Health.PASSING)
-                .max(Comparator.comparing(check -> Check.worstOf(List.of(check))))
+                .max(Comparator.comparing(check -> ConsulCheck.worstOf(List.of(check))))
                 .map(check -> new ProbeResult(
                                 check.health(),
                                 check.id() + ": " + (check.output().isEmpty() ? check.notes() : check.output()))
@@ -173,7 +175,7 @@ record ConsulInstance(Node node, ConsulService service, List<Check> checks) {
                             new Node(node.name(), origin.text("NodeAddress"), node.site()),
                             ConsulService.parse(origin.object("Service")),
                             origin.objects("Checks").stream()
-                                    .map(Check::fromStored)
+                                    .map(ConsulCheck::fromStored)
                                     .toList()))
                     .filter(registered -> registered.service.name().equals(instance.service())
                             && registered.checks.size() <= MAX_CHECKS
@@ -187,18 +189,18 @@ record ConsulInstance(Node node, ConsulService service, List<Check> checks) {
 
     /** Applies what operators, links and failover have changed. */
     private ConsulInstance adjustedTo(ServiceInstance instance, int unit) {
-        InstanceStatus own = Check.worstOf(checks);
+        InstanceStatus own = ConsulCheck.worstOf(checks);
         boolean isSameWeight = instance.weight() == weightInRegistry(own);
         Address address = new Address(
                 instance.host().equals(host()) ? service.address().host() : instance.host(), portOf(instance));
         String id = service.id() + (instance.id().endsWith("@" + instance.site()) ? "@" + instance.site() : "");
-        List<Check> shown = new ArrayList<>(instance.status().compareTo(own) < 0 ? List.of() : checks);
+        List<ConsulCheck> shown = new ArrayList<>(instance.status().compareTo(own) < 0 ? List.of() : checks);
         if (instance.status() != own || (instance.weight() == 0 && !isSameWeight)) {
-            Check added = checkOf(instance, id);
+            ConsulCheck added = checkOf(instance, id);
             shown.add(
-                    added.type().equals(Check.MAINTENANCE)
+                    added.type().equals(ConsulCheck.MAINTENANCE)
                             ? added
-                            : new Check(
+                            : new ConsulCheck(
                                     "_override:" + id,
                                     "Operator's override",
                                     "",
@@ -241,16 +243,16 @@ record ConsulInstance(Node node, ConsulService service, List<Check> checks) {
     }
 
     /** Every instance has a check, because Fabio finds services only through their checks. */
-    private static Check checkOf(ServiceInstance instance, String id) {
+    private static ConsulCheck checkOf(ServiceInstance instance, String id) {
         String reason = instance.attributes().metadata().getOrDefault(InstanceAttributes.HEALTH, "");
         if (instance.status() == InstanceStatus.MAINTENANCE) {
-            return Check.maintenance(id, reason);
+            return ConsulCheck.maintenance(id, reason);
         }
         Health health = !instance.isAvailable()
                 ? Health.FAILING
                 : instance.status() == InstanceStatus.UP ? Health.PASSING : Health.DEGRADED;
         String state = instance.isAvailable() ? instance.status().text() : instance.unavailableReason();
-        return new Check(
+        return new ConsulCheck(
                 "service:" + id,
                 "Service '" + instance.service() + "' check",
                 "",
@@ -261,6 +263,6 @@ record ConsulInstance(Node node, ConsulService service, List<Check> checks) {
     }
 
     boolean isPassing() {
-        return Check.worstOf(checks) == InstanceStatus.UP;
+        return ConsulCheck.worstOf(checks) == InstanceStatus.UP;
     }
 }

@@ -1,8 +1,10 @@
 package dev.pharos.agent.compat.consul;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.pharos.agent.compat.Front;
+import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.GuardedView;
 import dev.pharos.agent.compat.User;
 import dev.pharos.agent.memory.AgentMemoryPlan;
@@ -37,8 +39,6 @@ import org.jspecify.annotations.Nullable;
  * The store doesn't remember deletions, so they are found by comparing each read with the previous one. All queries of
  * a user for the same keys share their reads and one watch. Belongs to the event loop.
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class FollowedKeys {
     /**
      * The flags of a key are in the key with this suffix, which the same grant of a prefix covers. They count only if
@@ -106,7 +106,7 @@ final class FollowedKeys {
     private int runningReads;
 
     /** @param view tells whether the cluster is away */
-    FollowedKeys(Front front, ParkedQueries parked, GuardedView view) {
+    FollowedKeys(CompatibilityServer front, ParkedQueries parked, GuardedView view) {
         this.loop = front.loop();
         this.parked = parked;
         this.view = view;
@@ -221,7 +221,7 @@ final class FollowedKeys {
             if (mayKeep && !view.absence().isZero()) {
                 return CompletableFuture.completedFuture(latest());
             }
-            return read().exceptionallyCompose(failure -> mayKeep && Front.isOutage(failure)
+            return read().exceptionallyCompose(failure -> mayKeep && CompatibilityServer.isOutage(failure)
                     ? CompletableFuture.completedFuture(latest())
                     : CompletableFuture.failedFuture(failure));
         }
@@ -270,7 +270,7 @@ final class FollowedKeys {
                 nextRead = added;
                 Future<?> timeout = loop.schedule(
                         () -> added.completeExceptionally(new TimeoutException()), READ_SECONDS, TimeUnit.SECONDS);
-                added.whenComplete((done, failure) -> timeout.cancel(false));
+                detach(added.whenComplete((done, failure) -> timeout.cancel(false)));
                 if (!isReading) {
                     enqueue();
                 }
@@ -292,7 +292,7 @@ final class FollowedKeys {
             }
             isReading = true;
             runningReads++;
-            fetch(Objects.requireNonNull(user), selection.keys(), selection.hasValues())
+            detach(fetch(Objects.requireNonNull(user), selection.keys(), selection.hasValues())
                     .whenCompleteAsync(
                             (found, failure) -> {
                                 isReading = false;
@@ -308,7 +308,7 @@ final class FollowedKeys {
                                     read.completeExceptionally(failure);
                                 }
                             },
-                            loop);
+                            loop));
         }
 
         /** Clients use the index of a single key for {@code cas}, so it is exactly that of the key. */
@@ -338,7 +338,7 @@ final class FollowedKeys {
 
         private void watch() {
             if (isForgotten) {
-                loop.schedule(this::forget, RETRY_SECONDS, TimeUnit.SECONDS);
+                detach(loop.schedule(this::forget, RETRY_SECONDS, TimeUnit.SECONDS));
             } else if (watcher == null) {
                 watcher = selection
                         .client()
@@ -360,7 +360,7 @@ final class FollowedKeys {
             @Override
             public void onEnd(CallFailedException reason) {
                 if (!loop.isShutdown()) {
-                    loop.schedule(Follower.this::restart, RETRY_SECONDS, TimeUnit.SECONDS);
+                    detach(loop.schedule(Follower.this::restart, RETRY_SECONDS, TimeUnit.SECONDS));
                 }
             }
         }
@@ -376,18 +376,18 @@ final class FollowedKeys {
                 stopWatch();
             } else if (!isRefreshQueued) {
                 isRefreshQueued = true;
-                read().whenComplete((read, failure) -> {
+                detach(read().whenComplete((read, failure) -> {
                     if (failure != null
                             && !(CompletionCause.of(failure) instanceof CallFailedException call
                                     && !call.isTransient())) {
-                        loop.schedule(this::refresh, RETRY_SECONDS, TimeUnit.SECONDS);
+                        detach(loop.schedule(this::refresh, RETRY_SECONDS, TimeUnit.SECONDS));
                     } else if (failure != null) {
                         stopWatch();
                         parked.wake(this, Long.MAX_VALUE);
                     } else if (parked.isWaitedFor(this)) {
                         watch();
                     }
-                });
+                }));
             }
         }
 

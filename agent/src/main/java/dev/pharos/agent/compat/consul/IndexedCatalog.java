@@ -1,6 +1,6 @@
 package dev.pharos.agent.compat.consul;
 
-import dev.pharos.agent.compat.Front;
+import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.GuardedView;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.InstanceStatus;
@@ -76,7 +76,7 @@ final class IndexedCatalog {
 
     private State state;
 
-    IndexedCatalog(String site, Front front, ParkedQueries parked) {
+    IndexedCatalog(String site, CompatibilityServer front, ParkedQueries parked) {
         this.parked = parked;
         this.state = new State(site, Map.of(), new Indexes(0, 0), 0, 0, 0);
         this.view = front.follow(site, this::onChange).orElseThrow(() -> ConsulApi.unknownSite(site));

@@ -5,7 +5,7 @@ import static dev.pharos.runtime.text.JsonBuilder.object;
 
 import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
-import dev.pharos.agent.compat.Front;
+import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.GuardedView;
 import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.agent.compat.consul.FollowedKeys.Listing;
@@ -33,11 +33,11 @@ import java.util.concurrent.CompletableFuture;
 final class KeyEndpoints {
     private static final String CONTENT_POLICY = "Content-Security-Policy";
 
-    private final Front front;
+    private final CompatibilityServer front;
     private final GuardedView view;
     private final FollowedKeys followed;
 
-    KeyEndpoints(Front front, ParkedQueries parked, GuardedView view) {
+    KeyEndpoints(CompatibilityServer front, ParkedQueries parked, GuardedView view) {
         this.front = front;
         this.view = view;
         this.followed = new FollowedKeys(front, parked, view);

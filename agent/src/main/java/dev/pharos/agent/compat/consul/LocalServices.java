@@ -3,6 +3,7 @@ package dev.pharos.agent.compat.consul;
 import static dev.pharos.agent.compat.RefusedException.require;
 import static dev.pharos.agent.compat.consul.PublishedInstances.UNCHANGED;
 import static dev.pharos.runtime.text.JsonBuilder.object;
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.HashMultiset;
@@ -70,8 +71,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All methods must be called on its {@link #thread}, unless they say otherwise.
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class LocalServices implements AutoCloseable {
     static final ServiceKey NODE = new ServiceKey("", "");
 
@@ -140,7 +139,7 @@ public final class LocalServices implements AutoCloseable {
             return key().toString();
         }
 
-        List<Check> states() {
+        List<ConsulCheck> states() {
             return checks.values().stream().map(CheckDefinition::state).toList();
         }
 
@@ -160,7 +159,7 @@ public final class LocalServices implements AutoCloseable {
             long reporting = checks.values().stream()
                     .filter(check -> !check.ttl().isZero())
                     .count();
-            return JsonSize.heapBytes(bare()) + 2 * reporting * Check.MAX_OUTPUT_LENGTH;
+            return JsonSize.heapBytes(bare()) + 2 * reporting * ConsulCheck.MAX_OUTPUT_LENGTH;
         }
 
         private long probes() {
@@ -319,7 +318,7 @@ public final class LocalServices implements AutoCloseable {
                 .or(() -> renamed)
                 .orElse(new Entry(service, new TreeMap<>(), ""));
         Entry next = new Entry(service, before.checks(), caller.token()).change(all -> {
-            all.values().removeIf(check -> !keepsOthers && !check.state().type().equals(Check.MAINTENANCE));
+            all.values().removeIf(check -> !keepsOthers && !check.state().type().equals(ConsulCheck.MAINTENANCE));
             checks.forEach(check -> all.put(check.state().id(), withStateFrom(before, check)));
         });
         CompletableFuture<?> written = commit(next);
@@ -489,11 +488,11 @@ public final class LocalServices implements AutoCloseable {
                 .map(probe -> HealthMonitor.start(key.id(), FlapDampingOptions.disabled(), List.of(probe)));
         runner.monitor.ifPresent(monitor -> monitor.addListener(state -> thread.execute(() -> {
             if (runners.get(key.id(), key.service()) == runner) {
-                report(
+                detach(report(
                         key.service(),
                         key.id(),
                         state.health(),
-                        state.checks().get(0).effective().reason());
+                        state.checks().get(0).effective().reason()));
             }
         })));
         return runner;
@@ -521,18 +520,18 @@ public final class LocalServices implements AutoCloseable {
 
     private void drop(ServiceKey service, String reason) {
         LOG.log(System.Logger.Level.WARNING, "deregistering {0} of {1}: {2}", service.id(), service.name(), reason);
-        deregister(service);
+        detach(deregister(service));
     }
 
     private void expire(Runner runner) {
         String output = definition(runner).state().output();
-        setState(
+        detach(setState(
                 runner,
                 Health.FAILING,
                 "TTL expired"
                         + (output.isEmpty() || output.startsWith("TTL expired")
                                 ? ""
-                                : " (last output before timeout follows): " + output));
+                                : " (last output before timeout follows): " + output)));
     }
 
     private CheckDefinition definition(Runner runner) {
@@ -574,7 +573,7 @@ public final class LocalServices implements AutoCloseable {
                     .map(this::publish)
                     .toArray(CompletableFuture<?>[]::new));
         }
-        List<Check> checks = Stream.concat(get(NODE).states().stream(), entry.states().stream())
+        List<ConsulCheck> checks = Stream.concat(get(NODE).states().stream(), entry.states().stream())
                 .map(check -> check.with(check.health(), new ProbeResult(check.health(), check.output()).reason()))
                 .toList();
         return published.put(new ConsulInstance(node, entry.service, checks), place.zone(), entry.token());
@@ -592,7 +591,7 @@ public final class LocalServices implements AutoCloseable {
             throw unsaved(failure);
         }
         entries.remove(key);
-        thread.schedule(() -> count(entry, -1), PublishedInstances.DRAIN_SECONDS, TimeUnit.SECONDS);
+        Future<?> unused = thread.schedule(() -> count(entry, -1), PublishedInstances.DRAIN_SECONDS, TimeUnit.SECONDS);
         doubted.setCount(key, 0);
         entry.checks()
                 .keySet()

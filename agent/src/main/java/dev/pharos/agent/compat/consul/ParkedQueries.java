@@ -1,5 +1,7 @@
 package dev.pharos.agent.compat.consul;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.runtime.http.HttpService.Request;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -13,8 +15,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /** The blocking queries that wait for the index of a topic to rise. They need no threads. Belongs to the event loop. */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class ParkedQueries {
     private final ScheduledExecutorService loop;
     private final Map<Object, Set<Query>> byTopic = new HashMap<>();
@@ -34,7 +34,7 @@ final class ParkedQueries {
         count.incrementAndGet();
         Future<?> timeout =
                 loop.schedule(() -> woken.complete(null), wait.time().toNanos(), TimeUnit.NANOSECONDS);
-        request.abandoned().thenRun(() -> woken.completeExceptionally(ConsulApi.abandoned()));
+        detach(request.abandoned().thenRun(() -> woken.completeExceptionally(ConsulApi.abandoned())));
         return woken.whenComplete((done, failure) -> {
             timeout.cancel(false);
             count.decrementAndGet();

@@ -1,5 +1,7 @@
 package dev.pharos.agent.compat.consul;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.agent.compat.consul.LocalServices.ServiceKey;
 import dev.pharos.agent.registration.FailingInstances;
@@ -38,8 +40,6 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The future of a change completes when the registry has it, or is away. It fails if the registry refuses.
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class PublishedInstances {
     /** The future of a change that needs no write. */
     static final CompletableFuture<Void> UNCHANGED = CompletableFuture.completedFuture(null);
@@ -160,7 +160,7 @@ final class PublishedInstances {
             counts.merge(key.name(), 1, Integer::sum);
             if (before != null) {
                 // The new registration takes the key over, so the old one ends without a drain.
-                written(registration).whenCompleteAsync((done, refused) -> closeLater(key, before), thread);
+                detach(written(registration).whenCompleteAsync((done, refused) -> closeLater(key, before), thread));
             }
         } else if (!instance.equals(registration.instance())) {
             registration.update(current -> instance);
@@ -192,12 +192,13 @@ final class PublishedInstances {
         Registration registration = published.registration();
         failing.onDeregistered(registration.instance());
         registration.setStatus(InstanceStatus.DRAINING);
-        draining.put(key, thread.schedule(() -> close(key, published), DRAIN_SECONDS, TimeUnit.SECONDS));
+        Future<?> unused =
+                draining.put(key, thread.schedule(() -> close(key, published), DRAIN_SECONDS, TimeUnit.SECONDS));
         return written(registration).exceptionally(refused -> null);
     }
 
     private void close(ServiceKey key, Published published) {
-        draining.remove(key);
+        Future<?> unused = draining.remove(key);
         registrations.remove(key);
         closeLater(key, published);
     }
@@ -207,12 +208,12 @@ final class PublishedInstances {
         owner.lastClose = owner.lastClose.whenCompleteAsync(
                 (earlier, failure) -> published.registration().close(Registration.DrainMode.KNOWN_CONSUMERS_ONLY),
                 background);
-        owner.lastClose.whenCompleteAsync(
+        detach(owner.lastClose.whenCompleteAsync(
                 (closed, failure) -> {
                     counts.computeIfPresent(key.name(), (name, count) -> count == 1 ? null : count - 1);
                     owner.release();
                 },
-                thread);
+                thread));
     }
 
     /** Disconnects a user whose token is no longer valid, so that its registrations stop trying. Their keys expire. */

@@ -1,6 +1,6 @@
 package dev.pharos.agent.compat.eureka;
 
-import dev.pharos.agent.compat.Front;
+import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.GuardedView;
 import dev.pharos.agent.compat.User;
 import dev.pharos.agent.compat.eureka.EurekaInstance.EurekaStatus;
@@ -140,7 +140,7 @@ final class Applications {
     private long version;
     private State state = new State(Map.of(), List.of(), true, 0);
 
-    Applications(Front front) {
+    Applications(CompatibilityServer front) {
         front.memory().budget().measure("eureka-changes", AgentMemoryPlan.EUREKA_CHANGE_BYTES, changedBytes::get);
         this.view = front.follow(front.registry().site(), this::onChange).orElseThrow();
     }

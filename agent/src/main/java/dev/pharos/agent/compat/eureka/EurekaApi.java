@@ -7,7 +7,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.gson.JsonPrimitive;
 import dev.pharos.agent.compat.AnswerCache;
 import dev.pharos.agent.compat.AnswerWriter;
-import dev.pharos.agent.compat.Front;
+import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.GuardedView;
 import dev.pharos.agent.compat.JsonFields;
 import dev.pharos.agent.compat.RefusedException;
@@ -43,7 +43,7 @@ public final class EurekaApi implements HttpService.Handler {
     private static final int MAX_FORWARDED_CHARS = 100;
     private static final int MAX_CLIENTS = 100_000;
 
-    private final Front front;
+    private final CompatibilityServer front;
     private final DiscoveryKeys keys;
     private final Applications applications;
 
@@ -58,7 +58,7 @@ public final class EurekaApi implements HttpService.Handler {
             .build();
 
     /** Creates the API. Call it on the front's event loop. */
-    public EurekaApi(Front front) {
+    public EurekaApi(CompatibilityServer front) {
         this.front = front;
         this.keys = front.registry().keys();
         this.applications = new Applications(front);
@@ -317,7 +317,10 @@ public final class EurekaApi implements HttpService.Handler {
             JsonPrimitive name = new JsonPrimitive(entries.get(0).app);
             if (this == JSON) {
                 text.writeAll(
-                        "{\"name\":" + name + ",\"instance\":[", entries.stream().map(Entry::json), ",", "]}");
+                        "{\"name\":" + name + ",\"instance\":[",
+                        entries.stream().map(Entry::json),
+                        ",",
+                        "]}");
             } else {
                 text.writeAll(
                         "<application>" + EurekaXml.write("name", name),

@@ -1,5 +1,7 @@
 package dev.pharos.agent.compat.eureka;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.agent.compat.RefusedException;
@@ -30,7 +32,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -149,11 +150,11 @@ final class InstanceWriter {
     /** If that fails, the lease expires. */
     private void dropUnused(long lease) {
         if (lease != 0) {
-            Future<?> unused = leases.find(lease)
+            detach(leases.find(lease)
                     .thenCompose(
                             found -> found.filter(info -> info.keys().isEmpty()).isPresent()
                                     ? leases.revoke(lease)
-                                    : CompletableFuture.completedFuture(null));
+                                    : CompletableFuture.completedFuture(null)));
         }
     }
 

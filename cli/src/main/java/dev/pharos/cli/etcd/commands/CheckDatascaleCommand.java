@@ -84,18 +84,16 @@ public final class CheckDatascaleCommand implements Command {
         private static final String METRIC = "process_resident_memory_bytes ";
         private static final int TIMEOUT_MILLIS = 5_000;
 
-        private ResidentMemory() {}
-
         /** The memory in bytes; empty if it can't be read. */
         static OptionalDouble readBytes(String endpoint) {
             String address = endpoint.contains("://") ? endpoint : "http://" + endpoint;
             try {
-                HttpURLConnection connection =
-                        (HttpURLConnection) URI.create(address + "/metrics").toURL().openConnection();
+                HttpURLConnection connection = (HttpURLConnection)
+                        URI.create(address + "/metrics").toURL().openConnection();
                 connection.setConnectTimeout(TIMEOUT_MILLIS);
                 connection.setReadTimeout(TIMEOUT_MILLIS);
-                try (BufferedReader lines =
-                        new BufferedReader(new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8))) {
+                try (BufferedReader lines = new BufferedReader(
+                        new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8))) {
                     return lines.lines()
                             .filter(line -> line.startsWith(METRIC))
                             .mapToDouble(line -> Double.parseDouble(line.substring(METRIC.length())))

@@ -39,8 +39,7 @@ public final class EndpointHashKvCommand implements Command {
         for (String endpoint : EndpointSelection.endpoints(command)) {
             try (Client client = EndpointSelection.clientFor(command, endpoint)) {
                 answers.add(new EndpointResponse<>(
-                        endpoint,
-                        Futures.getResponse(client.rpc().maintenance().hashKv(request, command.timeout()))));
+                        endpoint, Futures.getResponse(client.rpc().maintenance().hashKv(request, command.timeout()))));
             } catch (CallFailedException failure) {
                 failed = ErrorText.of(failure);
                 command.printHint(failure, syntax().path());

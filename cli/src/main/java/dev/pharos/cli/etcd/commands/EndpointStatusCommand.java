@@ -35,8 +35,7 @@ public final class EndpointStatusCommand implements Command {
         for (String endpoint : EndpointSelection.endpoints(command)) {
             try (Client client = EndpointSelection.clientFor(command, endpoint)) {
                 answers.add(new EndpointResponse<>(
-                        endpoint,
-                        Futures.getResponse(client.rpc().maintenance().status(request, command.timeout()))));
+                        endpoint, Futures.getResponse(client.rpc().maintenance().status(request, command.timeout()))));
             } catch (CallFailedException failure) {
                 failed = true;
                 command.printHint(failure, syntax().path());

@@ -12,7 +12,7 @@ public final class KeyRangeArguments {
 
     /** The fields {@code key} and {@code range_end} of a request, unchecked: the server reports invalid ranges. */
     public record RawKeyRange(ByteString key, ByteString rangeEnd) {
-        public KeyRange toKeyRange() {
+        KeyRange toKeyRange() {
             return KeyRange.from(key, rangeEnd);
         }
     }
@@ -24,7 +24,7 @@ public final class KeyRangeArguments {
     }
 
     /** A key and all greater ones. */
-    public static RawKeyRange fromKey(String key) {
+    static RawKeyRange fromKey(String key) {
         return toRawKeyRange(KeyRange.fromKey(
                 KeyRange.from(ByteText.byteString(key), ByteString.EMPTY).key()));
     }
@@ -34,7 +34,7 @@ public final class KeyRangeArguments {
     }
 
     /** A range, or a single key if {@code end} is empty. */
-    public static RawKeyRange of(String key, String end) {
+    static RawKeyRange of(String key, String end) {
         return new RawKeyRange(ByteText.byteString(key), ByteText.byteString(end));
     }
 

@@ -42,8 +42,8 @@ public final class LeaseCommands {
                 .build();
         try {
             command.format()
-                    .leaseGranted(Futures.getResponse(
-                            command.client().rpc().leases().grant(request, command.timeout())));
+                    .leaseGranted(
+                            Futures.getResponse(command.client().rpc().leases().grant(request, command.timeout())));
         } catch (CallFailedException failure) {
             throw new ExitException(ExitCode.ERROR, "failed to grant lease (" + ErrorText.of(failure) + ")");
         }
@@ -57,8 +57,7 @@ public final class LeaseCommands {
     private static void list(RunningCommand command) throws InterruptedException {
         try {
             command.format()
-                    .leases(Futures.getResponse(
-                            command.client().rpc().leases().list(command.unlimited())));
+                    .leases(Futures.getResponse(command.client().rpc().leases().list(command.unlimited())));
         } catch (CallFailedException failure) {
             throw ErrorText.toExit(ExitCode.BAD_CONNECTION, failure);
         }
@@ -77,8 +76,7 @@ public final class LeaseCommands {
             command.format()
                     .leaseRevoked(
                             lease,
-                            Futures.getResponse(
-                                    command.client().rpc().leases().revoke(request, command.timeout())));
+                            Futures.getResponse(command.client().rpc().leases().revoke(request, command.timeout())));
         } catch (CallFailedException failure) {
             throw new ExitException(ExitCode.ERROR, "failed to revoke lease (" + ErrorText.of(failure) + ")");
         }
@@ -169,8 +167,6 @@ public final class LeaseCommands {
 
     /** Parses the arguments of lease commands. */
     private static final class LeaseArguments {
-        private LeaseArguments() {}
-
         /**
          * The lease id in the only argument.
          *

@@ -1,5 +1,7 @@
 package dev.pharos.cli.etcd.commands;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.protobuf.ByteString;
 import dev.pharos.cli.frame.ErrorText;
 import dev.pharos.cli.frame.RunningCommand;
@@ -11,7 +13,6 @@ import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -59,13 +60,10 @@ final class LoadGenerator {
                 .build();
         slots.acquire();
         long start = System.nanoTime();
-        CompletableFuture<?> unused = client.rpc()
-                .kv()
-                .put(request, command.unlimited())
-                .whenComplete((done, failure) -> {
-                    record(System.nanoTime() - start, failure);
-                    slots.release();
-                });
+        detach(client.rpc().kv().put(request, command.unlimited()).whenComplete((done, failure) -> {
+            record(System.nanoTime() - start, failure);
+            slots.release();
+        }));
     }
 
     private void record(long nanos, Throwable failure) {

@@ -179,8 +179,6 @@ public final class MemberCommands {
         private static final Pattern HOST_AND_PORT = Pattern.compile("https?://[^/?#]*:[0-9]*(/.*)?");
         private static final Pattern WITH_PATH = Pattern.compile("https?://[^/]*/.*");
 
-        private PeerUrlArguments() {}
-
         /** @throws ExitException if there are no URLs, or one is invalid */
         static List<String> parse(ParsedArguments arguments) {
             List<String> urls =
@@ -207,8 +205,6 @@ public final class MemberCommands {
 
     /** Parses the arguments of member commands. */
     private static final class MemberArguments {
-        private MemberArguments() {}
-
         /**
          * The member id in the only argument.
          *

@@ -88,8 +88,6 @@ public final class TxnCommand implements Command {
         private static final Pattern COMPARISON =
                 Pattern.compile(QUOTED + "(?:\\)\\s*(\\S+)(?:\\s+" + QUOTED + ")?)?.*", Pattern.DOTALL);
 
-        private TxnParser() {}
-
         /** @throws ExitException if the line is not a comparison */
         static Compare parseComparison(String line) {
             int bracket = line.indexOf('(');
@@ -104,8 +102,9 @@ public final class TxnCommand implements Command {
             Optional<String> value =
                     begins ? Optional.ofNullable(parts.group(3)).flatMap(GoStringLiterals::unquote) : Optional.empty();
             if (key.isEmpty() || operator.isEmpty() || value.isEmpty()) {
-                throw error("malformed comparison: " + line + "; got " + target + "(" + GoStringLiterals.quote(key.orElse(""))
-                        + ") " + operator.orElse("") + " " + GoStringLiterals.quote(value.orElse("")));
+                throw error("malformed comparison: " + line + "; got " + target + "("
+                        + GoStringLiterals.quote(key.orElse("")) + ") " + operator.orElse("") + " "
+                        + GoStringLiterals.quote(value.orElse("")));
             }
             CompareResult result = switch (operator.get()) {
                 case "=" -> CompareResult.EQUAL;
@@ -130,7 +129,8 @@ public final class TxnCommand implements Command {
                     compare.setTarget(CompareTarget.VERSION).setVersion(GoNumberParser.parseInt(value, 10));
                 case "c", "create" ->
                     compare.setTarget(CompareTarget.CREATE).setCreateRevision(GoNumberParser.parseInt(value, 10));
-                case "m", "mod" -> compare.setTarget(CompareTarget.MOD).setModRevision(GoNumberParser.parseInt(value, 10));
+                case "m", "mod" ->
+                    compare.setTarget(CompareTarget.MOD).setModRevision(GoNumberParser.parseInt(value, 10));
                 case "val", "value" -> compare.setTarget(CompareTarget.VALUE).setValue(ByteText.byteString(value));
                 case "lease" -> compare.setTarget(CompareTarget.LEASE).setLease(GoNumberParser.parseInt(value, 16));
                 default -> throw error("malformed comparison: " + line + " (unknown target " + target + ")");

@@ -205,8 +205,6 @@ public final class UserCommands {
                 "true",
                 "read the password from the terminal; if false, from standard input");
 
-        private NewPasswordReader() {}
-
         /** Asks twice for the password, or reads the first word of standard input. */
         static String read(RunningCommand command, String user) {
             if (!command.arguments().isTrue("interactive")) {

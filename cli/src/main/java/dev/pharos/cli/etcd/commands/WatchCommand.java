@@ -1,6 +1,7 @@
 package dev.pharos.cli.etcd.commands;
 
-import dev.pharos.cli.etcd.commands.WatchArguments.WatchSpec;
+import dev.pharos.cli.etcd.commands.KeyRangeArguments.RawKeyRange;
+import dev.pharos.cli.etcd.commands.WatchCommand.WatchArguments.WatchSpec;
 import dev.pharos.cli.frame.ArgumentParser;
 import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.cli.frame.ChildProcess;
@@ -21,9 +22,11 @@ import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.GoStringLiterals;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.GoStatusText;
+import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
 import io.grpc.Status;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,8 +144,8 @@ public final class WatchCommand implements Command {
     }
 
     /**
-     * {@code watch --interactive}: reads watch requests from standard input while earlier watches continue. The thread of
-     * the command reads the input, and a second thread prints the events.
+     * {@code watch --interactive}: reads watch requests from standard input while earlier watches continue. The thread
+     * of the command reads the input, and a second thread prints the events.
      */
     private static final class InteractiveWatch {
         private final WatchCommand watch;
@@ -165,8 +168,8 @@ public final class WatchCommand implements Command {
             StandardInputReader lines = new StandardInputReader(command);
             while (true) {
                 String line = lines.nextLine()
-                        .orElseThrow(
-                                () -> new ExitException(ExitCode.INVALID_INPUT, "error reading watch request line: EOF"));
+                        .orElseThrow(() ->
+                                new ExitException(ExitCode.INVALID_INPUT, "error reading watch request line: EOF"));
                 execute(line);
             }
         }
@@ -212,7 +215,8 @@ public final class WatchCommand implements Command {
                 return;
             }
             try {
-                watch.add(watchQueue, WatchArguments.parse(ArgumentParser.parse(WatchCommand.FLAGS, words), environment));
+                watch.add(
+                        watchQueue, WatchArguments.parse(ArgumentParser.parse(WatchCommand.FLAGS, words), environment));
             } catch (UsageException unknown) {
                 throw ExitException.badArguments(unknown.text());
             } catch (IllegalArgumentException wrong) {
@@ -244,11 +248,14 @@ public final class WatchCommand implements Command {
             for (Event event : response.getEventsList()) {
                 Map<String, String> variables = new LinkedHashMap<>();
                 variables.put(
-                        "ETCD_WATCH_REVISION", Long.toString(response.getHeader().getRevision()));
+                        "ETCD_WATCH_REVISION",
+                        Long.toString(response.getHeader().getRevision()));
                 variables.put(
-                        "ETCD_WATCH_EVENT_TYPE", GoStringLiterals.quote(event.getType().name()));
+                        "ETCD_WATCH_EVENT_TYPE",
+                        GoStringLiterals.quote(event.getType().name()));
                 variables.put(
-                        "ETCD_WATCH_KEY", GoStringLiterals.quote(ByteText.of(event.getKv().getKey())));
+                        "ETCD_WATCH_KEY",
+                        GoStringLiterals.quote(ByteText.of(event.getKv().getKey())));
                 variables.put(
                         "ETCD_WATCH_VALUE",
                         GoStringLiterals.quote(ByteText.of(event.getKv().getValue())));
@@ -266,6 +273,73 @@ public final class WatchCommand implements Command {
 
         private String commandText() {
             return command.stream().map(GoStringLiterals::quote).collect(Collectors.joining(" ", "[", "]"));
+        }
+    }
+
+    /** Parses the arguments of a watch, and the environment variables for its key. */
+    static final class WatchArguments {
+        static final String KEY_VARIABLE = "ETCDCTL_WATCH_KEY";
+        static final String RANGE_END_VARIABLE = "ETCDCTL_WATCH_RANGE_END";
+
+        private WatchArguments() {}
+
+        /**
+         * A watch to create.
+         *
+         * @param command the program to run for each event, with its arguments; empty for none
+         */
+        record WatchSpec(WatchCreateRequest request, List<String> command) {}
+
+        /** @throws IllegalArgumentException if arguments and environment variables are invalid */
+        static WatchSpec parse(ParsedArguments arguments, Map<String, String> environment) {
+            int dashes = arguments.countAfterDashes();
+            List<String> positional = arguments.positional();
+            if (dashes == 0) {
+                throw new IllegalArgumentException("bad number of arguments (found separator --, but no commands)");
+            }
+            List<String> keys = positional.subList(0, positional.size() - Math.max(0, dashes));
+            List<String> command = positional.subList(keys.size(), positional.size());
+            return new WatchSpec(request(arguments, keyAndRangeEnd(keys, environment)), List.copyOf(command));
+        }
+
+        private static List<String> keyAndRangeEnd(List<String> positional, Map<String, String> environment) {
+            String key = environment.getOrDefault(KEY_VARIABLE, "");
+            String end = environment.getOrDefault(RANGE_END_VARIABLE, "");
+            if (key.isEmpty()) {
+                if (!end.isEmpty()) {
+                    throw new IllegalArgumentException(KEY_VARIABLE + " is empty but got " + RANGE_END_VARIABLE + "="
+                            + GoStringLiterals.quote(end));
+                }
+                if (positional.isEmpty()) {
+                    throw new IllegalArgumentException("bad number of arguments");
+                }
+                return positional;
+            }
+            if (!positional.isEmpty()) {
+                throw new IllegalArgumentException("bad number of arguments (found conflicting environment key)");
+            }
+            List<String> named = new ArrayList<>(List.of(key));
+            if (!end.isEmpty()) {
+                named.add(end);
+            }
+            return named;
+        }
+
+        private static WatchCreateRequest request(ParsedArguments arguments, List<String> positional) {
+            boolean prefix = arguments.isTrue("prefix");
+            if (positional.size() == 2 && prefix) {
+                throw new IllegalArgumentException("`range_end` and `--prefix` are mutually exclusive");
+            }
+            RawKeyRange range = prefix
+                    ? KeyRangeArguments.prefix(positional.get(0))
+                    : KeyRangeArguments.of(positional.get(0), positional.size() == 2 ? positional.get(1) : "");
+            return WatchCreateRequest.newBuilder()
+                    .setKey(range.key())
+                    .setRangeEnd(range.rangeEnd())
+                    .setStartRevision(arguments.integer("rev"))
+                    .setPrevKv(arguments.isTrue("prev-kv"))
+                    .setProgressNotify(arguments.isTrue("progress-notify"))
+                    .build();
         }
     }
 }

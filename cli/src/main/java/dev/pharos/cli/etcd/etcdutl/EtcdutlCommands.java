@@ -48,7 +48,7 @@ public final class EtcdutlCommands {
             new SnapshotStatusCommand(),
             new VersionCommand());
 
-    public static final CommandFinder FINDER = new CommandFinder(
+    static final CommandFinder FINDER = new CommandFinder(
             PROGRAM,
             ALL.stream().map(command -> command.syntax().path()).toList(),
             List.of(),
@@ -60,7 +60,7 @@ public final class EtcdutlCommands {
     private EtcdutlCommands() {}
 
     /** The command with this path; empty for a group of commands. */
-    public static Optional<EtcdutlCommand> find(String path) {
+    static Optional<EtcdutlCommand> find(String path) {
         return ALL.stream()
                 .filter(command -> command.syntax().path().equals(path))
                 .findFirst();
@@ -138,7 +138,8 @@ public final class EtcdutlCommands {
             arguments.requirePositional(1);
             String shell = arguments.positional().get(0);
             if (!ShellCompletion.SHELLS.contains(shell)) {
-                throw new UsageException("invalid argument " + GoStringLiterals.quote(shell) + " for \"etcdutl completion\"");
+                throw new UsageException(
+                        "invalid argument " + GoStringLiterals.quote(shell) + " for \"etcdutl completion\"");
             }
             List<CompletionNode> nodes = new ArrayList<>();
             addNode("", nodes);
@@ -252,7 +253,9 @@ public final class EtcdutlCommands {
                             "",
                             "Target etcd version to migrate contents of data dir. Minimal value 3.5. Format \"X.Y\""
                                     + " for example 3.6."),
-                    Flag.bool(FORCE, "Ignore migration failure and forcefully override storage version. Not recommended."));
+                    Flag.bool(
+                            FORCE,
+                            "Ignore migration failure and forcefully override storage version. Not recommended."));
         }
 
         @Override
@@ -261,7 +264,9 @@ public final class EtcdutlCommands {
             StorageMigration.run(
                     ToolContext.path(arguments.string(DATA_DIR)),
                     arguments.string(TARGET),
-                    arguments.isTrue(FORCE) ? Force.IF_REFUSED : Force.NEVER, context.log(), context.progress());
+                    arguments.isTrue(FORCE) ? Force.IF_REFUSED : Force.NEVER,
+                    context.log(),
+                    context.progress());
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** An output format of {@code etcdutl}, as named by {@code --write-out}. */
-public enum EtcdutlFormat {
+enum EtcdutlFormat {
     SIMPLE,
     JSON,
     FIELDS,
@@ -27,7 +27,7 @@ public enum EtcdutlFormat {
      *
      * @throws ExitException if there is no such format
      */
-    public static EtcdutlFormat named(String name) {
+    static EtcdutlFormat named(String name) {
         return switch (name) {
             case "simple" -> SIMPLE;
             case "json" -> JSON;
@@ -43,7 +43,7 @@ public enum EtcdutlFormat {
      *
      * @throws ExitException if the format doesn't support this result
      */
-    public String status(SnapshotStatus status) {
+    String status(SnapshotStatus status) {
         return switch (this) {
             case SIMPLE -> String.join(", ", cells(status)) + "\n";
             case TABLE -> BoxTable.of(STATUS_HEAD, List.of(cells(status)));
@@ -79,7 +79,7 @@ public enum EtcdutlFormat {
      *
      * @throws ExitException if the format doesn't support this result
      */
-    public String hash(KeyValueHash hash) {
+    String hash(KeyValueHash hash) {
         return switch (this) {
             case SIMPLE -> String.join(", ", cells(hash)) + "\n";
             case TABLE -> BoxTable.of(HASH_HEAD, List.of(cells(hash)));

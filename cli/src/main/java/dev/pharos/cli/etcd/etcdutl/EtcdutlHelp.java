@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Optional;
 
 /** The help pages of {@code etcdutl}, to the letter those of etcd's tool. */
-public final class EtcdutlHelp {
+final class EtcdutlHelp {
     private static final int MIN_NAME_WIDTH = 11;
 
     private EtcdutlHelp() {}
 
     /** The flag {@code --help} of a command, a group, or with an empty path of the program. */
-    public static Flag helpFlag(String path) {
+    static Flag helpFlag(String path) {
         String name = path.isEmpty() ? EtcdutlCommands.PROGRAM : path.substring(path.lastIndexOf(' ') + 1);
         return Flag.bool("help", "help for " + name).withShorthand('h');
     }
 
     /** The page of a command, a group, or with an empty path of the program; empty if there is none with this path. */
-    public static Optional<String> page(String path) {
+    static Optional<String> page(String path) {
         if (!path.isEmpty() && !EtcdutlCommands.exists(path)) {
             return Optional.empty();
         }

@@ -80,7 +80,8 @@ final class SnapshotRestoreCommand implements EtcdutlCommand {
                 ByteText.toUnicode(arguments.string(PEER_URLS)),
                 arguments.isTrue(SKIP_HASH_CHECK) ? HashCheck.SKIPPED : HashCheck.REQUIRED,
                 new RestoreOptions.Numbers(bump, arguments.unsigned(MAP_SIZE)));
-        SnapshotRestore.run(ToolContext.path(arguments.positional().get(0)), options, context.log(), context.progress());
+        SnapshotRestore.run(
+                ToolContext.path(arguments.positional().get(0)), options, context.log(), context.progress());
         if (bump == 0) {
             context.log()
                     .warn(

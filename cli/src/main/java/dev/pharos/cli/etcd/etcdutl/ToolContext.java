@@ -21,7 +21,7 @@ public record ToolContext(PrintStream out, PrintStream err, ToolLog log, Progres
      *
      * @throws ExitException if it can't be a path
      */
-    public static Path path(String argument) {
+    static Path path(String argument) {
         try {
             return Path.of(argument);
         } catch (InvalidPathException invalid) {

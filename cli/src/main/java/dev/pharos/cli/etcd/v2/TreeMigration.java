@@ -1,5 +1,6 @@
 package dev.pharos.cli.etcd.v2;
 
+import dev.pharos.cli.etcd.v2.MigrationTarget.VisibleTree;
 import dev.pharos.cli.etcd.v2.TreeMigration.MigrationWatches.Change;
 import dev.pharos.cli.etcd.v2.client.V2CallException;
 import dev.pharos.cli.etcd.v2.client.V2Client;
@@ -295,8 +296,8 @@ final class TreeMigration {
     }
 
     /**
-     * Watches trees, each in a thread of its own, and queues their changes. A server remembers only 1,000 changes, so the
-     * watches must go on while the migration lists or writes keys. The methods belong to the thread of the command.
+     * Watches trees, each in a thread of its own, and queues their changes. A server remembers only 1,000 changes, so
+     * the watches must go on while the migration lists or writes keys. The methods belong to the thread of the command.
      */
     static final class MigrationWatches implements AutoCloseable {
         /** A watch waits while the queue is full, and then may find the history cleared. */

@@ -1,5 +1,6 @@
 package dev.pharos.cli.etcd.v2;
 
+import dev.pharos.cli.etcd.v2.V2Context.V2ExitCode;
 import dev.pharos.cli.frame.ArgumentParser.ArgumentScanner;
 import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.cli.frame.CommandSyntax;
@@ -128,8 +129,6 @@ public final class V2Etcdctl {
     private static final class V2Arguments {
         private static final String DASHES = "--";
 
-        private V2Arguments() {}
-
         /**
          * Parses flags and positional arguments, which may be mixed up to {@code --}.
          *
@@ -147,8 +146,8 @@ public final class V2Etcdctl {
         }
 
         /**
-         * Removes the first argument that is neither a flag nor the value of one, and returns it. An unknown flag counts as
-         * one with a value.
+         * Removes the first argument that is neither a flag nor the value of one, and returns it. An unknown flag
+         * counts as one with a value.
          */
         static Optional<String> removeName(List<Flag> flags, List<String> arguments) {
             int index = 0;
@@ -158,8 +157,8 @@ public final class V2Etcdctl {
                     return Optional.of(arguments.remove(index));
                 }
                 Optional<Flag> flag = find(flags, name(argument));
-                boolean takesNext =
-                        argument.indexOf('=') < 0 && (flag.isEmpty() || flag.get().takesValue());
+                boolean takesNext = argument.indexOf('=') < 0
+                        && (flag.isEmpty() || flag.get().takesValue());
                 index += takesNext ? 2 : 1;
             }
             return Optional.empty();
@@ -168,7 +167,8 @@ public final class V2Etcdctl {
         /** Records the value of a flag, and returns how many of the following arguments belong to it. */
         private static int addFlag(List<Flag> flags, String argument, List<String> rest, Map<String, String> values) {
             String name = name(argument);
-            Flag flag = find(flags, name).orElseThrow(() -> new UsageException("flag provided but not defined: -" + name));
+            Flag flag =
+                    find(flags, name).orElseThrow(() -> new UsageException("flag provided but not defined: -" + name));
             int equalsIndex = argument.indexOf('=');
             boolean takesNext = equalsIndex < 0 && flag.takesValue();
             if (takesNext && rest.isEmpty()) {
@@ -206,8 +206,6 @@ public final class V2Etcdctl {
 
     /** The v2 command {@code backup}: copies the data directory of a member, which may be a running Pharos. */
     private static final class V2BackupCommand {
-        private V2BackupCommand() {}
-
         static void run(V2Context context) {
             ParsedArguments arguments = context.arguments();
             Location from = location(arguments, "data-dir", "wal-dir");

@@ -1,5 +1,6 @@
 package dev.pharos.cli.etcd.v2;
 
+import dev.pharos.cli.etcd.v2.V2Context.V2ExitCode;
 import dev.pharos.cli.etcd.v2.client.V2CallException;
 import dev.pharos.cli.etcd.v2.client.V2Client;
 import dev.pharos.cli.etcd.v2.client.V2JsonObject;

@@ -163,7 +163,7 @@ final class JsonFormat extends MessageFormat {
      */
     static final class GoMessageJson {
         /** The notation for the ids of members and clusters. */
-        public enum Ids {
+        enum Ids {
             NUMBERS,
             HEX
         }
@@ -171,25 +171,25 @@ final class JsonFormat extends MessageFormat {
         private final JsonText json;
         private final Ids ids;
 
-        public GoMessageJson(JsonText json, Ids ids) {
+        GoMessageJson(JsonText json, Ids ids) {
             this.json = json;
             this.ids = ids;
         }
 
-        public static String of(Message message, Ids ids) {
+        static String of(Message message, Ids ids) {
             JsonText json = new JsonText();
             new GoMessageJson(json, ids).write(message);
             return json.toString();
         }
 
-        public void write(Message message) {
+        void write(Message message) {
             json.open('{');
             writeMembers(message);
             json.close('}');
         }
 
         /** Writes the fields of a message into an object that is already open. */
-        public void writeMembers(Message message) {
+        void writeMembers(Message message) {
             for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
                 OneofDescriptor choice = field.getRealContainingOneof();
                 if (choice == null) {
@@ -236,7 +236,8 @@ final class JsonFormat extends MessageFormat {
                 case BYTE_STRING -> json.base64(((ByteString) value).toByteArray());
                 case ENUM -> json.number(((EnumValueDescriptor) value).getNumber());
                 case MESSAGE -> write((Message) value);
-                case FLOAT, DOUBLE -> throw new IllegalStateException("no message has fractions: " + field.getFullName());
+                case FLOAT, DOUBLE ->
+                    throw new IllegalStateException("no message has fractions: " + field.getFullName());
             }
         }
 

@@ -38,7 +38,7 @@ public final class JsonText {
         return literal(Long.toString(value));
     }
 
-    public JsonText unsigned(long value) {
+    JsonText unsigned(long value) {
         return literal(Long.toUnsignedString(value));
     }
 
@@ -57,7 +57,7 @@ public final class JsonText {
         return this;
     }
 
-    public JsonText base64(byte[] value) {
+    JsonText base64(byte[] value) {
         return literal('"' + Base64.getEncoder().encodeToString(value) + '"');
     }
 
@@ -94,7 +94,7 @@ public final class JsonText {
     }
 
     /** Writes ordinary text, which isn't in the form of {@link ByteText}. */
-    public JsonText ofUnicode(String value) {
+    JsonText ofUnicode(String value) {
         return string(ByteText.ofUnicode(value));
     }
 }

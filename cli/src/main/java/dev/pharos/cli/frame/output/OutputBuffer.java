@@ -28,7 +28,7 @@ public final class OutputBuffer {
         return raw(ByteText.bytes(text));
     }
 
-    public OutputBuffer raw(byte[] bytes) {
+    OutputBuffer raw(byte[] bytes) {
         if (bytes.length > BUFFER_BYTES - used) {
             flush();
         }

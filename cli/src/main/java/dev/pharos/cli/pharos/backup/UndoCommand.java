@@ -258,7 +258,8 @@ public final class UndoCommand {
         }
         try (WorkFolder work = WorkFolder.create(command.processContext().environment())) {
             String place = backup.orElseThrow(UndoCommand::compacted);
-            BackupCommands.source(command, place).clusterId(work)
+            BackupCommands.source(command, place)
+                    .clusterId(work)
                     .filter(id -> id != now.header().getClusterId())
                     .ifPresent(id -> warnOfOtherCluster());
             StoreImage image = BackupCommands.read(command, place, moment, work);

@@ -13,7 +13,7 @@ import dev.pharos.kvstore.backend.BackendCursor;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.model.EncodedKeyValue;
-import dev.pharos.kvstore.mvcc.record.CurrentRow;
+import dev.pharos.kvstore.mvcc.CurrentRow;
 import dev.pharos.recovery.archive.WorkFolder;
 import dev.pharos.recovery.backup.Moment;
 import dev.pharos.recovery.backup.NewCluster;

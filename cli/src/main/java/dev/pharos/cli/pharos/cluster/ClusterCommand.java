@@ -254,7 +254,11 @@ public final class ClusterCommand implements Command {
                             command,
                             work,
                             line -> command.out().line(ByteText.ofUnicode(line)).flush())
-                    .recoverInPlace(dir, command.arguments().isTrue(Confirmation.DRY_RUN.name()) ? Optional.empty() : Optional.of(question -> Confirmation.require(command, question)));
+                    .recoverInPlace(
+                            dir,
+                            command.arguments().isTrue(Confirmation.DRY_RUN.name())
+                                    ? Optional.empty()
+                                    : Optional.of(question -> Confirmation.require(command, question)));
         } catch (IOException failure) {
             throw ExitException.error(FileErrorText.of(failure));
         }

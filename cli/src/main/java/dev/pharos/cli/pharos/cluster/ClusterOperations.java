@@ -316,8 +316,8 @@ final class ClusterOperations implements AutoCloseable {
         }
         folder.members().forEach(member -> requireDead(member, "stop all members first (pharos cluster stop)"));
         try (WorkFolder work = WorkFolder.create(command.processContext().environment())) {
-            StoreImage image =
-                    BackupCommands.read(command, ByteText.ofUnicode(words.get(0)), BackupCommands.moment(command), work);
+            StoreImage image = BackupCommands.read(
+                    command, ByteText.ofUnicode(words.get(0)), BackupCommands.moment(command), work);
             NewCluster cluster = NewCluster.of(image, BackupCommands.leaseWait(command), work, command.progress());
             say("Restored " + cluster.keys() + " keys, as they were at " + image + ".");
             if (size == 0) {

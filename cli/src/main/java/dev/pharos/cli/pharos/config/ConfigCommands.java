@@ -478,7 +478,8 @@ public final class ConfigCommands {
             Files.walkFileTree(directory, Set.of(FileVisitOption.FOLLOW_LINKS), MAX_DEPTH, new SimpleFileVisitor<>() {
                 @Override
                 public FileVisitResult preVisitDirectory(Path path, BasicFileAttributes attributes) {
-                    return !path.equals(directory) && path.getFileName().toString().startsWith(".")
+                    return !path.equals(directory)
+                                    && path.getFileName().toString().startsWith(".")
                             ? FileVisitResult.SKIP_SUBTREE
                             : FileVisitResult.CONTINUE;
                 }
@@ -555,15 +556,19 @@ public final class ConfigCommands {
             for (String key : keys()) {
                 String hunks = unified(key);
                 text.append("=== " + TerminalText.line(key) + " (" + action(key)
-                                + (hunks.isEmpty() && action(key).equals("changed") ? ", only in the ends of lines" : "")
+                                + (hunks.isEmpty() && action(key).equals("changed")
+                                        ? ", only in the ends of lines"
+                                        : "")
                                 + ")\n")
                         .append(hunks);
             }
-            Map<String, Long> counts = keys().stream().collect(Collectors.groupingBy(this::action, Collectors.counting()));
+            Map<String, Long> counts =
+                    keys().stream().collect(Collectors.groupingBy(this::action, Collectors.counting()));
             return counts.isEmpty()
                     ? "There is no difference.\n"
-                    : text + "Files: " + counts.getOrDefault("added", 0L) + " added, " + counts.getOrDefault("changed", 0L)
-                            + " changed, " + counts.getOrDefault("deleted", 0L) + " deleted.\n";
+                    : text + "Files: " + counts.getOrDefault("added", 0L) + " added, "
+                            + counts.getOrDefault("changed", 0L) + " changed, " + counts.getOrDefault("deleted", 0L)
+                            + " deleted.\n";
         }
 
         JsonObject toJson() {

@@ -1,6 +1,4 @@
-/**
- * The commands of {@code pharos config}. They run on the thread of the command.
- */
+/** The commands of {@code pharos config}. They run on the thread of the command. */
 @NullMarked
 package dev.pharos.cli.pharos.config;
 

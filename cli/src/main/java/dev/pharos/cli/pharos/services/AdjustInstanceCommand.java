@@ -182,11 +182,9 @@ public final class AdjustInstanceCommand implements Command {
     private static final class FollowerSyncWait {
         private static final long POLL_MILLIS = 100;
 
-        private FollowerSyncWait() {}
-
         /**
-         * Waits until all followers have acknowledged the revision. Without any known follower, waits for the whole time,
-         * because some programs may follow the service without acknowledgements.
+         * Waits until all followers have acknowledged the revision. Without any known follower, waits for the whole
+         * time, because some programs may follow the service without acknowledgements.
          *
          * @throws ExitException if a follower hasn't acknowledged it in time
          */

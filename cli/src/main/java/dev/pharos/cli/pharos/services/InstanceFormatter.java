@@ -16,15 +16,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Formats instances as text: as a table, or one instance with all details. */
-public final class InstanceFormatter {
+final class InstanceFormatter {
     private final Instant now;
 
-    public InstanceFormatter(Instant now) {
+    InstanceFormatter(Instant now) {
         this.now = now;
     }
 
     /** A table with one line for each instance. */
-    public String list(Iterable<InstanceRecord> instances) {
+    String list(Iterable<InstanceRecord> instances) {
         AlignedColumns table =
                 AlignedColumns.withHead("ID", "ADDRESS", "STATUS", "WEIGHT", "ZONE", "VERSION", "AGE", "NOTE");
         for (InstanceRecord record : instances) {
@@ -48,7 +48,7 @@ public final class InstanceFormatter {
     }
 
     /** The host, with the main port if there is one. */
-    public static String address(ServiceInstance instance) {
+    static String address(ServiceInstance instance) {
         return instance.ports().isEmpty() ? instance.host() : instance.address();
     }
 
@@ -86,7 +86,7 @@ public final class InstanceFormatter {
      * @param lease the lease of the registration
      * @param overrideLease the lease of the override
      */
-    public String details(InstanceRecord record, Optional<LeaseInfo> lease, Optional<LeaseInfo> overrideLease) {
+    String details(InstanceRecord record, Optional<LeaseInfo> lease, Optional<LeaseInfo> overrideLease) {
         AlignedColumns columns = AlignedColumns.indented();
         record.reported()
                 .ifPresent(reported -> addInstance(reported, record.instance().orElse(reported), columns));

@@ -19,7 +19,7 @@ import java.util.function.Function;
  * @param overrideRevision the revision of the override; 0 for none
  * @param problem why a value is unreadable; empty if all are readable
  */
-public record InstanceRecord(
+record InstanceRecord(
         String service,
         String id,
         Optional<ServiceInstance> reported,
@@ -49,13 +49,13 @@ public record InstanceRecord(
     }
 
     /** The instance as other programs see it, with the override applied. */
-    public Optional<ServiceInstance> instance() {
+    Optional<ServiceInstance> instance() {
         return reported.map(
                 instance -> override.map(change -> change.applyTo(instance)).orElse(instance));
     }
 
     /** Whether there is only an override, for an instance that isn't registered. */
-    public boolean isAbsent() {
+    boolean isAbsent() {
         return revision == 0;
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Parses arguments of the form {@code name=value}. */
-public final class NameValueArguments {
+final class NameValueArguments {
     private NameValueArguments() {}
 
     /**
@@ -15,7 +15,7 @@ public final class NameValueArguments {
      * @param what describes an argument in errors, such as {@code "a port"}
      * @throws ExitException if an argument lacks the name or the equals sign
      */
-    public static Map<String, String> parse(List<String> arguments, String what) {
+    static Map<String, String> parse(List<String> arguments, String what) {
         Map<String, String> pairs = new LinkedHashMap<>();
         for (String argument : arguments) {
             int equalsIndex = argument.indexOf('=');

@@ -15,16 +15,16 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Converts services and instances to JSON. Stored values keep the names that they have in the registry. */
-public final class RegistryJson {
+final class RegistryJson {
     private RegistryJson() {}
 
-    public static <T> JsonArray list(Collection<T> all, Function<T, JsonElement> form) {
+    static <T> JsonArray list(Collection<T> all, Function<T, JsonElement> form) {
         JsonArray list = new JsonArray();
         all.forEach(one -> list.add(form.apply(one)));
         return list;
     }
 
-    public static JsonObject of(ServiceRecord service) {
+    static JsonObject of(ServiceRecord service) {
         JsonObject object = new JsonObject();
         object.addProperty("service", service.name());
         object.addProperty("instances", service.instances().size());
@@ -36,12 +36,12 @@ public final class RegistryJson {
         return object;
     }
 
-    public static JsonObject of(ServiceSettings settings) {
+    static JsonObject of(ServiceSettings settings) {
         return parse(DiscoveryJsonCodec.encode(settings));
     }
 
     /** An instance as other programs see it. */
-    public static JsonObject of(ServiceInstance instance) {
+    static JsonObject of(ServiceInstance instance) {
         JsonObject object = withServiceAndId(instance.service(), instance.id());
         parse(DiscoveryJsonCodec.encode(instance)).asMap().forEach(object::add);
         object.addProperty("available", instance.isAvailable());
@@ -60,7 +60,7 @@ public final class RegistryJson {
     }
 
     /** An instance as other programs see it, with the values that it reports and the override of an operator. */
-    public static JsonObject of(InstanceRecord record) {
+    static JsonObject of(InstanceRecord record) {
         JsonObject object = record.instance()
                 .map(RegistryJson::of)
                 .orElseGet(() -> withServiceAndId(record.service(), record.id()));
@@ -80,7 +80,7 @@ public final class RegistryJson {
     }
 
     /** An instance with its leases. */
-    public static JsonObject of(InstanceRecord record, Optional<LeaseInfo> lease, Optional<LeaseInfo> overrideLease) {
+    static JsonObject of(InstanceRecord record, Optional<LeaseInfo> lease, Optional<LeaseInfo> overrideLease) {
         JsonObject object = of(record);
         lease.ifPresent(found -> object.add("lease", of(found)));
         overrideLease.ifPresent(found -> object.add("adjustmentLease", of(found)));

@@ -29,28 +29,28 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Reads services from the registry. Each method sends requests and blocks until the response arrives. */
-public final class RegistryReader {
+final class RegistryReader {
     private final Kv kv;
     private final Leases leases;
     private final DiscoveryKeys keys;
 
-    public RegistryReader(Client client, Duration timeout, DiscoveryKeys keys) {
+    RegistryReader(Client client, Duration timeout, DiscoveryKeys keys) {
         this.kv = client.kv().withTimeout(timeout);
         this.leases = client.leases().withTimeout(timeout);
         this.keys = keys;
     }
 
     /** All services, by name. */
-    public SortedMap<String, ServiceRecord> services() {
+    SortedMap<String, ServiceRecord> services() {
         return read(keys.rootPrefix());
     }
 
     /** One service; empty if it has neither instances nor overrides nor settings. */
-    public Optional<ServiceRecord> service(String name) {
+    Optional<ServiceRecord> service(String name) {
         return Optional.ofNullable(read(keys.servicePrefix(name)).get(name));
     }
 
-    public FollowerSummary followers(String service) {
+    FollowerSummary followers(String service) {
         String prefix = keys.consumerAckPrefix(service);
         List<ConsumerAck> all = kv.get(Get.prefix(prefix)).keyValues().stream()
                 .filter(pair -> !DiscoveryKeys.isFenceKey(prefix, pair.key()))
@@ -63,7 +63,7 @@ public final class RegistryReader {
     }
 
     /** A lease; empty if it has expired or {@code id} is 0. */
-    public Optional<LeaseInfo> lease(long id) {
+    Optional<LeaseInfo> lease(long id) {
         return id == 0 ? Optional.empty() : leases.find(id);
     }
 
@@ -105,21 +105,22 @@ public final class RegistryReader {
      */
     record ServiceRecord(
             String name, ServiceSettings settings, String problem, SortedMap<String, InstanceRecord> recordsById) {
-        public Collection<InstanceRecord> records() {
+        Collection<InstanceRecord> records() {
             return recordsById.values();
         }
 
         /** The registered instances with readable values. */
-        public List<ServiceInstance> instances() {
+        List<ServiceInstance> instances() {
             return records().stream().flatMap(one -> one.instance().stream()).toList();
         }
 
-        public int available() {
-            return (int) instances().stream().filter(ServiceInstance::isAvailable).count();
+        int available() {
+            return (int)
+                    instances().stream().filter(ServiceInstance::isAvailable).count();
         }
 
         /** The number of instances in each state, from up to worse ones. */
-        public Map<InstanceStatus, Integer> states() {
+        Map<InstanceStatus, Integer> states() {
             Map<InstanceStatus, Integer> states = new EnumMap<>(InstanceStatus.class);
             instances().forEach(instance -> states.merge(instance.status(), 1, Integer::sum));
             return states;
@@ -133,7 +134,7 @@ public final class RegistryReader {
      * @param holdingCount how many of them keep instances that the registry lost, because too many were lost at once
      */
     record FollowerSummary(long count, long minRevision, long holdingCount) {
-        public String text() {
+        String text() {
             return holdingCount + " of " + count + " programs that follow it keep instances that the registry has lost";
         }
     }

@@ -8,11 +8,11 @@ import java.util.Collection;
 import java.util.stream.Collectors;
 
 /** Formats services as text. */
-public final class ServiceFormatter {
+final class ServiceFormatter {
     private ServiceFormatter() {}
 
     /** A table with one line for each service. */
-    public static String list(Collection<ServiceRecord> services) {
+    static String list(Collection<ServiceRecord> services) {
         AlignedColumns table = AlignedColumns.withHead("SERVICE", "INSTANCES", "AVAILABLE", "STATES");
         for (ServiceRecord service : services) {
             table.row(
@@ -31,7 +31,7 @@ public final class ServiceFormatter {
     }
 
     /** The details of one service, without its instances. */
-    public static String details(ServiceRecord service, FollowerSummary summary) {
+    static String details(ServiceRecord service, FollowerSummary summary) {
         return service.name() + "\n"
                 + AlignedColumns.indented()
                         .row("instances", String.valueOf(service.instances().size()))
@@ -41,7 +41,7 @@ public final class ServiceFormatter {
     }
 
     /** The settings as {@code name=value}, the notation of the command {@code settings}. */
-    public static String settings(ServiceSettings settings, String separator) {
+    static String settings(ServiceSettings settings, String separator) {
         return settings.values().entrySet().stream()
                 .map(setting -> setting.getKey() + "=" + setting.getValue())
                 .collect(Collectors.joining(separator));

@@ -172,11 +172,11 @@ public final class ServicesContext implements AutoCloseable {
         ExitException.checkingArguments(() -> keys.key(service, DiscoveryKeys.KeyType.INSTANCE, id));
     }
 
-    public RegistryReader registry() {
+    RegistryReader registry() {
         return new RegistryReader(client, timeout(), keys);
     }
 
-    public DiscoveryAdmin admin() {
+    DiscoveryAdmin admin() {
         return new DiscoveryAdmin(
                 client.kv().withTimeout(timeout()), client.leases().withTimeout(timeout()), keys);
     }
@@ -190,7 +190,7 @@ public final class ServicesContext implements AutoCloseable {
      *
      * @throws ExitException if the registry has neither instances nor settings of it
      */
-    public ServiceRecord service(String name) {
+    ServiceRecord service(String name) {
         ExitException.checkingArguments(() -> keys.servicePrefix(name));
         return registry().service(name).orElseThrow(() -> notFound(name, "the registry has no service " + name));
     }
@@ -200,7 +200,7 @@ public final class ServicesContext implements AutoCloseable {
      *
      * @throws ExitException if the registry has neither the instance nor an override for it
      */
-    public InstanceRecord instance(String service, String id) {
+    InstanceRecord instance(String service, String id) {
         Map<String, InstanceRecord> records = service(service).recordsById();
         return Optional.ofNullable(records.get(id))
                 .orElseThrow(() -> notFound(

@@ -263,9 +263,7 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
 
     /** Formats the links of a site, and where the calls of its services go. */
     private static final class SiteFormatter {
-        private SiteFormatter() {}
-
-        public static String text(List<SiteLink> links, Map<String, List<SiteShare>> shares) {
+        static String text(List<SiteLink> links, Map<String, List<SiteShare>> shares) {
             Instant now = Instant.now();
             AlignedColumns table = AlignedColumns.withHead("SITE", "PREFIX", "STATE", "CONFIRMED", "LAG", "AGENT");
             StringBuilder notes = new StringBuilder();
@@ -317,7 +315,7 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
                     .orElse(site.site().equals(SiteShare.LOCAL) ? "-" : "no link");
         }
 
-        public static JsonElement json(List<SiteLink> links, Map<String, List<SiteShare>> shares) {
+        static JsonElement json(List<SiteLink> links, Map<String, List<SiteShare>> shares) {
             JsonArray allLinks = new JsonArray();
             links.forEach(link -> allLinks.add(DiscoveryJsonCodec.toJson(link, Instant.now())));
             JsonObject services = new JsonObject();

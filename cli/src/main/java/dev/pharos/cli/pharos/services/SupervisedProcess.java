@@ -94,8 +94,6 @@ final class SupervisedProcess {
     private static final class SignalForwarder {
         private static final List<String> SIGNALS = List.of("HUP", "USR1", "USR2");
 
-        private SignalForwarder() {}
-
         /** Starts to forward signals. Does nothing if the JVM doesn't support them. */
         static void forwardTo(long process) {
             try {
@@ -103,7 +101,9 @@ final class SupervisedProcess {
                 Class<?> handler = Class.forName("sun.misc.SignalHandler");
                 for (String name : SIGNALS) {
                     Object listener = Proxy.newProxyInstance(
-                            SignalForwarder.class.getClassLoader(), new Class<?>[] {handler}, (self, method, arguments) -> {
+                            SignalForwarder.class.getClassLoader(),
+                            new Class<?>[] {handler},
+                            (self, method, arguments) -> {
                                 send(name, process);
                                 return null;
                             });

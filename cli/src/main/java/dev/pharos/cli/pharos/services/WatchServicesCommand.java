@@ -104,10 +104,12 @@ public final class WatchServicesCommand implements Command {
     private record InstanceChange(
             String service, String id, Event event, Optional<ServiceInstance> before, Optional<ServiceInstance> after) {
         /** The type of a change. */
-        public enum Event {
+        enum Event {
             ADDED("came"),
             MODIFIED("changed"),
-            /** The registry lost it together with many others, so programs that follow the service keep it for a while. */
+            /**
+             * The registry lost it together with many others, so programs that follow the service keep it for a while.
+             */
             PRESERVED("held"),
             /** It was preserved, and is registered again. */
             RESTORED("back"),
@@ -121,7 +123,7 @@ public final class WatchServicesCommand implements Command {
         }
 
         /** The changed instances of an update, ordered by service and id. */
-        public static List<InstanceChange> of(CatalogUpdate update) {
+        static List<InstanceChange> of(CatalogUpdate update) {
             List<InstanceChange> all = new ArrayList<>();
             for (String service : new TreeSet<>(update.changed())) {
                 ServiceSnapshot before = update.before().getOrDefault(service, ServiceSnapshot.EMPTY);
@@ -154,7 +156,7 @@ public final class WatchServicesCommand implements Command {
         }
 
         /** One line of text. */
-        public String text() {
+        String text() {
             String what = switch (event) {
                 case ADDED -> "came: " + after.map(InstanceChange::description).orElse("");
                 case MODIFIED -> changedFields();
@@ -192,7 +194,7 @@ public final class WatchServicesCommand implements Command {
             }
         }
 
-        public JsonObject json() {
+        JsonObject json() {
             JsonObject object = new JsonObject();
             object.addProperty("event", event.jsonName);
             object.addProperty("service", service);
@@ -206,7 +208,7 @@ public final class WatchServicesCommand implements Command {
     /** A change of the settings of a service in a catalog update. */
     private record SettingsChange(String service, ServiceSettings before, ServiceSettings after) {
         /** The changed settings of an update, ordered by service. */
-        public static List<SettingsChange> of(CatalogUpdate update) {
+        static List<SettingsChange> of(CatalogUpdate update) {
             return new TreeSet<>(update.changed())
                     .stream()
                             .map(service -> new SettingsChange(
@@ -222,7 +224,7 @@ public final class WatchServicesCommand implements Command {
         }
 
         /** One line of text. */
-        public String text() {
+        String text() {
             return service + "  settings " + text(before) + " -> " + text(after);
         }
 
@@ -230,7 +232,7 @@ public final class WatchServicesCommand implements Command {
             return settings.values().isEmpty() ? "-" : ServiceFormatter.settings(settings, ", ");
         }
 
-        public JsonObject json() {
+        JsonObject json() {
             JsonObject object = new JsonObject();
             object.addProperty("event", "settings");
             object.addProperty("service", service);

@@ -11,7 +11,7 @@ import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.EncodedKeyValue.Metadata;
 import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.Event.SubRevision;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
+import dev.pharos.kvstore.mvcc.KeyBucketRow;
 import dev.pharos.wire.proto.leasepb.Lease;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;

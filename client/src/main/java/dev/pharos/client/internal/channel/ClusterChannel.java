@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.channel;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.Futures.TransportThread;
 import dev.pharos.client.internal.IncompatibleLibraryError;
 import dev.pharos.client.internal.channel.ConnectionAcquisition.AuthenticatedConnection;
@@ -21,6 +23,7 @@ import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
@@ -37,7 +40,10 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -51,6 +57,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,8 +75,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Futures complete on the network thread, so dependent stages must not block.
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class ClusterChannel implements AutoCloseable {
     private static final String API_VERSION = "3.6";
 
@@ -320,12 +325,12 @@ public final class ClusterChannel implements AutoCloseable {
         if (closed) {
             return;
         }
-        CompletableFuture<Void> unused = describeEndpointFailures()
+        detach(describeEndpointFailures()
                 .thenAccept(text -> System.getLogger(ClusterChannel.class.getName())
                         .log(
                                 System.Logger.Level.WARNING,
                                 "no server has answered for some seconds, still trying: {0}",
-                                text));
+                                text)));
     }
 
     /** Describes what is wrong with each endpoint, for error messages. */
@@ -391,7 +396,8 @@ public final class ClusterChannel implements AutoCloseable {
 
         /** @param login sends the login request; its future may only fail with a {@link CallFailedException} */
         AuthTokenCache(
-                Optional<Login> credentials, Function<AuthenticateRequest, CompletableFuture<AuthenticateResponse>> login) {
+                Optional<Login> credentials,
+                Function<AuthenticateRequest, CompletableFuture<AuthenticateResponse>> login) {
             this.credentials = credentials;
             this.login = login;
         }
@@ -413,7 +419,8 @@ public final class ClusterChannel implements AutoCloseable {
             try {
                 List<String> secrets = given.secrets().get();
                 return given.user()
-                        .map(user -> logIn(user, inTryingOrder(secrets)).exceptionally(AuthTokenCache::emptyIfAuthDisabled))
+                        .map(user ->
+                                logIn(user, inTryingOrder(secrets)).exceptionally(AuthTokenCache::emptyIfAuthDisabled))
                         .orElseGet(() -> CompletableFuture.completedFuture(Optional.of(secrets.get(0))));
             } catch (IllegalArgumentException unreadable) {
                 // The file may be in the middle of being replaced, so watches and leases must try again.
@@ -457,8 +464,8 @@ public final class ClusterChannel implements AutoCloseable {
         }
 
         /**
-         * Discards a token that a server rejected, so that the next call logs in again. Does nothing if there is a newer
-         * one.
+         * Discards a token that a server rejected, so that the next call logs in again. Does nothing if there is a
+         * newer one.
          *
          * @return whether a new token can be obtained, so that the call is worth repeating
          */
@@ -472,11 +479,9 @@ public final class ClusterChannel implements AutoCloseable {
     }
 
     /**
-     * Updates the endpoints from the cluster's member list at a fixed interval. Starts when the client is first used. If a
-     * request fails or returns no usable endpoint, the known ones are kept.
+     * Updates the endpoints from the cluster's member list at a fixed interval. Starts when the client is first used.
+     * If a request fails or returns no usable endpoint, the known ones are kept.
      */
-    // The ignored futures belong to scheduled tasks and to the last stages of chains.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class MemberSync {
         private static final MemberListRequest REQUEST =
                 MemberListRequest.newBuilder().setLinearizable(true).build();
@@ -501,7 +506,7 @@ public final class ClusterChannel implements AutoCloseable {
         }
 
         private void sync() {
-            channel.call(RpcRequest.idempotent(ClusterGrpc.getMemberListMethod(), REQUEST, timeout))
+            detach(channel.call(RpcRequest.idempotent(ClusterGrpc.getMemberListMethod(), REQUEST, timeout))
                     .whenCompleteAsync(
                             (answer, failure) -> {
                                 if (answer != null) {
@@ -509,7 +514,7 @@ public final class ClusterChannel implements AutoCloseable {
                                 }
                                 scheduleNext();
                             },
-                            channel.eventLoop());
+                            channel.eventLoop()));
         }
 
         private void update(MemberListResponse answer) {
@@ -523,14 +528,12 @@ public final class ClusterChannel implements AutoCloseable {
         private void scheduleNext() {
             long millis = interval.toMillis();
             long delay = millis - millis / 10 + ThreadLocalRandom.current().nextLong(millis / 5 + 1);
-            channel.eventLoop().schedule(this::sync, delay, TimeUnit.MILLISECONDS);
+            detach(channel.eventLoop().schedule(this::sync, delay, TimeUnit.MILLISECONDS));
         }
     }
 
     /** Creates the client's event loop: one daemon thread that does all network I/O and runs all timers. */
     private static final class EventLoopFactory {
-        private EventLoopFactory() {}
-
         // The replacement doesn't exist in Netty 4.1, which many applications use.
         @SuppressWarnings("deprecation")
         static EventLoopGroup create() {
@@ -559,12 +562,11 @@ public final class ClusterChannel implements AutoCloseable {
     private static final class RequestText {
         private static final int MAX_KEYS = 4;
 
-        private RequestText() {}
-
         static String of(RpcRequest<?, ?> request) {
             List<KeyRange> keys =
                     keys(request.request()).distinct().limit(MAX_KEYS + 1).toList();
-            String keyList = keys.stream().limit(MAX_KEYS).map(KeyRange::toString).collect(Collectors.joining(", "));
+            String keyList =
+                    keys.stream().limit(MAX_KEYS).map(KeyRange::toString).collect(Collectors.joining(", "));
             return method(String.valueOf(request.method().getBareMethodName()))
                     + (request.request() instanceof TxnRequest && !keys.isEmpty() ? " on" : "")
                     + (keys.isEmpty() ? "" : " " + keyList)
@@ -590,7 +592,8 @@ public final class ClusterChannel implements AutoCloseable {
             }
             if (request instanceof TxnRequest txn) {
                 Stream<KeyRange> conditions = txn.getCompareList().stream().map(RequestText::keys);
-                Stream<RequestOp> operations = Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream());
+                Stream<RequestOp> operations =
+                        Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream());
                 return Stream.concat(conditions, operations.flatMap(RequestText::keys));
             }
             return Stream.empty();
@@ -608,6 +611,65 @@ public final class ClusterChannel implements AutoCloseable {
                 case REQUEST_TXN -> keys(operation.getRequestTxn());
                 case REQUEST_NOT_SET -> Stream.empty();
             };
+        }
+    }
+
+    /**
+     * Selects those of the members' advertised client URLs that this client can reach. Not all are usable: etcd's
+     * default, for example, is a loopback address.
+     */
+    static final class AdvertisedUrlFilter {
+        private final boolean allowsLoopback;
+        private final boolean requiresTls;
+        private final Predicate<Endpoint> usesTls;
+
+        /**
+         * @param given the endpoints that the application configured
+         * @param usesTls whether a connection to an endpoint uses TLS
+         */
+        AdvertisedUrlFilter(List<Endpoint> given, Predicate<Endpoint> usesTls) {
+            this.allowsLoopback = given.stream().anyMatch(AdvertisedUrlFilter::isLoopback);
+            this.requiresTls = given.stream().allMatch(usesTls);
+            this.usesTls = usesTls;
+        }
+
+        /**
+         * Returns the usable endpoints of all started voting members. Leaves out loopback addresses, unless the
+         * application itself configured one, and endpoints without TLS if all configured endpoints use TLS.
+         */
+        List<Endpoint> filter(List<Member> members) {
+            List<Endpoint> usable = new ArrayList<>();
+            for (Member member : members) {
+                if (!member.getIsLearner() && !member.getName().isEmpty()) {
+                    member.getClientURLsList().forEach(url -> add(url, usable));
+                }
+            }
+            return usable;
+        }
+
+        private void add(String url, List<Endpoint> usable) {
+            try {
+                Endpoint endpoint = Endpoint.parse(url);
+                if ((allowsLoopback || !isLoopback(endpoint)) && (!requiresTls || usesTls.test(endpoint))) {
+                    usable.add(endpoint);
+                }
+            } catch (IllegalArgumentException invalidUrl) {
+                // An invalid URL is skipped; the other members can still be used.
+            }
+        }
+
+        private static boolean isLoopback(Endpoint endpoint) {
+            if (endpoint.path().isPresent() || endpoint.host().equals("localhost")) {
+                return true;
+            }
+            try {
+                // For a numeric address this does no DNS lookup.
+                InetAddress address =
+                        ConnectionFactory.isSingleAddress(endpoint) ? InetAddress.getByName(endpoint.host()) : null;
+                return address != null && (address.isLoopbackAddress() || address.isAnyLocalAddress());
+            } catch (UnknownHostException notNumeric) {
+                return false;
+            }
         }
     }
 }

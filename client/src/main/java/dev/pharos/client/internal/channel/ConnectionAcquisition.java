@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.channel;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.failover.ActiveEndpoint;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.internal.CompletionCause;
@@ -10,8 +12,6 @@ import java.util.function.Supplier;
  * Waits for a connection to a serving member and for a valid auth token. It has no timeout: it continues until the
  * future is cancelled, and fails only if the login is rejected.
  */
-// The ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class ConnectionAcquisition {
     /** A connection to a member, and the auth token for requests on it. */
     record AuthenticatedConnection(GrpcConnection connection, AuthToken token) {}
@@ -46,19 +46,19 @@ final class ConnectionAcquisition {
             case NOT_REQUIRED -> activeEndpoint.findConnected();
         };
         if (!member.isDone()) {
-            result.whenComplete((acquired, failure) -> member.cancel(false));
+            detach(result.whenComplete((acquired, failure) -> member.cancel(false)));
         }
-        member.thenAccept(this::authenticate);
+        detach(member.thenAccept(this::authenticate));
     }
 
     private void authenticate(GrpcConnection connection) {
-        tokenSource.get().whenComplete((token, failure) -> {
+        detach(tokenSource.get().whenComplete((token, failure) -> {
             if (token != null) {
                 result.complete(new AuthenticatedConnection(connection, token));
             } else if (!result.isDone()) {
                 onLoginFailed(CompletionCause.of(failure));
             }
-        });
+        }));
     }
 
     private void onLoginFailed(Throwable failure) {

@@ -126,11 +126,12 @@ final class ConnectionFactory {
      * An {@link SslContext} that uses the newest certificate files for each new connection. If they can't be used, for
      * example because only one of them has been written yet, it keeps the previous content and logs a warning.
      *
-     * <p>Each new connection checks the files' timestamps on the network thread. This takes microseconds on a local disk;
-     * don't put the files on a network file system. Thread-safe.
+     * <p>Each new connection checks the files' timestamps on the network thread. This takes microseconds on a local
+     * disk; don't put the files on a network file system. Thread-safe.
      */
     static final class ReloadingSslContext extends SslContext {
-        private static final String RELOAD_FAILED = "changed TLS files can't be used; the previous content stays in use: ";
+        private static final String RELOAD_FAILED =
+                "changed TLS files can't be used; the previous content stays in use: ";
 
         private final ReloadingFiles<SslContext> context;
 
@@ -184,13 +185,11 @@ final class ConnectionFactory {
     }
 
     /**
-     * Gives Netty ordinary heap buffers. The first allocation from one of its pools starts parts of the JDK Flight Recorder
-     * and reserves a chunk of direct memory, which is a large part of the cost of a short-lived client.
+     * Gives Netty ordinary heap buffers. The first allocation from one of its pools starts parts of the JDK Flight
+     * Recorder and reserves a chunk of direct memory, which is a large part of the cost of a short-lived client.
      */
     private static final class HeapAllocator extends AbstractByteBufAllocator {
         static final HeapAllocator INSTANCE = new HeapAllocator();
-
-        private HeapAllocator() {}
 
         @Override
         public ByteBuf ioBuffer(int initialCapacity) {

@@ -41,7 +41,7 @@ public record ConnectionOptions(
         private static final KeepAlive DISABLED = new KeepAlive(Duration.ZERO, Duration.ZERO);
 
         /** Returns the setting without pings. */
-        public static KeepAlive disabled() {
+        static KeepAlive disabled() {
             return DISABLED;
         }
     }

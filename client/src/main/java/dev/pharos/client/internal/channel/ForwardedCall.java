@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.channel;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
 import dev.pharos.client.internal.failover.ActiveEndpoint.TrackedCall;
 import dev.pharos.client.internal.failover.ResponseTimer;
@@ -39,8 +41,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the {@linkplain ClusterChannel#eventLoop event loop}, which also calls the listener, but never from
  * within a method of this class.
  */
-// The ignored futures belong to scheduled tasks and to the last stages of chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class ForwardedCall<Q, A> {
     /** Servers ignore the common name of the certificate for calls with this header. It is meant for their gateway. */
     private static final Metadata.Key<String> GATEWAY =
@@ -192,14 +192,14 @@ public final class ForwardedCall<Q, A> {
                     }
                 },
                 loop);
-        member.whenComplete((found, cancelled) -> timeout.cancel(false));
-        member.thenAcceptAsync(this::connect, loop);
+        detach(member.whenComplete((found, cancelled) -> timeout.cancel(false)));
+        detach(member.thenAcceptAsync(this::connect, loop));
     }
 
     private void giveUp() {
         boolean isAnyConnected = channel.activeEndpoint().members().stream().anyMatch(GrpcConnection::isConnected);
         Status status = isAnyConnected ? EtcdError.NO_LEADER.toStatus() : RetryPolicy.NO_CONNECTION;
-        channel.describeEndpointFailures()
+        detach(channel.describeEndpointFailures()
                 .thenAcceptAsync(
                         failures -> end(
                                 status,
@@ -207,7 +207,7 @@ public final class ForwardedCall<Q, A> {
                                         ErrorExplanation.attach(status, "the proxy finds no member: " + failures)
                                                 .getTrailers(),
                                         Metadata::new)),
-                        loop);
+                        loop));
     }
 
     private void connect(GrpcConnection connection) {
@@ -234,7 +234,8 @@ public final class ForwardedCall<Q, A> {
                 || (options.retryPolicy() == RetryPolicy.REPEATABLE && RetryPolicy.REPEATABLE.retries(status));
         if (isRepeatable && isSafe && !waitLimit.isExpired()) {
             dropAttempt();
-            loop.schedule(this::findMember, backoff.nextMillisWithJitter(ClusterChannel.RANDOM), TimeUnit.MILLISECONDS);
+            detach(loop.schedule(
+                    this::findMember, backoff.nextMillisWithJitter(ClusterChannel.RANDOM), TimeUnit.MILLISECONDS));
         } else {
             end(status, trailers);
         }

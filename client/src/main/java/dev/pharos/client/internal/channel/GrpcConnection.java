@@ -255,16 +255,14 @@ final class GrpcConnection implements MemberConnection {
     }
 
     /**
-     * A health check that only a member with a leader and a quorum passes: a linearizable read of the key {@code health}.
-     * The key need not exist, and a missing permission counts as healthy.
+     * A health check that only a member with a leader and a quorum passes: a linearizable read of the key
+     * {@code health}. The key need not exist, and a missing permission counts as healthy.
      */
     private static final class QuorumHealthCheck {
         private static final RangeRequest REQUEST = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("health"))
                 .setCountOnly(true)
                 .build();
-
-        private QuorumHealthCheck() {}
 
         /** Sends the read. The future completes with the status of the call and never fails. */
         static CompletableFuture<Status> run(Channel channel, long timeoutNanos) {

@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.channel;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.pharos.wire.error.EtcdError;
@@ -29,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. The gRPC call belongs to the event loop. Receivers are called there, without the lock.
  */
-// The ignored futures belong to scheduled tasks.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
     private static final long IDLE_SECONDS = 30;
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -81,7 +81,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
     }
 
     private void retireIfIdleSince(long id) {
-        loop.schedule(
+        detach(loop.schedule(
                 () -> {
                     synchronized (this) {
                         if (lastId == id && open.isEmpty()) {
@@ -92,7 +92,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
                     }
                 },
                 IDLE_SECONDS,
-                TimeUnit.SECONDS);
+                TimeUnit.SECONDS));
     }
 
     synchronized boolean takesCalls() {

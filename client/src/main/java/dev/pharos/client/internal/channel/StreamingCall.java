@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.channel;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.channel.ConnectionAcquisition.AuthenticatedConnection;
 import dev.pharos.client.internal.failover.ActiveEndpoint.TrackedCall;
 import dev.pharos.client.internal.failover.ResponseTimer;
@@ -30,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A stream is never moved to another member. It fails as if the connection had broken; its owner then opens a new
  * one, which goes to the active member. Thread-safe.
  */
-// The ignored futures belong to scheduled tasks and to the last stages of chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcConnection> {
 
     private final ClusterChannel channel;
@@ -75,7 +75,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
                 pending.cancel(false);
             }
         }
-        pending.whenComplete((acquired, failure) -> {
+        detach(pending.whenComplete((acquired, failure) -> {
             if (acquired != null) {
                 if (start(acquired)) {
                     listener.onStart();
@@ -83,7 +83,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
             } else if (failure != null) {
                 onAcquisitionFailed(CompletionCause.of(failure));
             }
-        });
+        }));
     }
 
     /** Returns false if the stream was closed in the meantime. */

@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.channel;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.metrics.ClientMetrics.CallOutcome;
@@ -21,16 +23,14 @@ final class TransportMetrics extends ClientTransportFilter {
     }
 
     /** Reports the call when its future completes. */
-    // The ignored future is the last stage of its chain.
-    @SuppressWarnings("FutureReturnValueIgnored")
     void recordCall(MethodDescriptor<?, ?> method, CompletableFuture<?> response) {
         if (metrics == ClientMetrics.NONE) {
             return;
         }
         long startNanos = System.nanoTime();
         String name = method.getFullMethodName();
-        response.whenComplete((done, failure) -> metrics.recordCall(
-                name.substring(name.lastIndexOf('.') + 1), outcomeOf(failure), System.nanoTime() - startNanos));
+        detach(response.whenComplete((done, failure) -> metrics.recordCall(
+                name.substring(name.lastIndexOf('.') + 1), outcomeOf(failure), System.nanoTime() - startNanos)));
     }
 
     private static CallOutcome outcomeOf(@Nullable Throwable failure) {

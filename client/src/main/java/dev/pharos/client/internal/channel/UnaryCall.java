@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.channel;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.pharos.client.internal.channel.ConnectionAcquisition.AuthenticatedConnection;
@@ -41,8 +43,6 @@ import org.jspecify.annotations.Nullable;
  *
  * Only one attempt at a time changes the fields.
  */
-// The ignored futures belong to scheduled tasks and to the last stages of chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     /** Each change of users or roles outdates all JWTs, and administrators often make several in a row. */
     private static final int MAX_TOKEN_RENEWALS = 5;
@@ -82,7 +82,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
 
     /** Lets the active endpoint move and abort the call, until it has ended. */
     void track() {
-        answer.whenComplete((done, failure) -> onEnded());
+        detach(answer.whenComplete((done, failure) -> onEnded()));
         channel.activeEndpoint().track(this);
     }
 
@@ -123,15 +123,15 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         CompletableFuture<AuthenticatedConnection> acquisition =
                 channel.acquireConnection(request.method(), leaderRequirement);
         if (!acquisition.isDone()) {
-            answer.whenComplete((done, failure) -> acquisition.cancel(false));
+            detach(answer.whenComplete((done, failure) -> acquisition.cancel(false)));
         }
-        acquisition.whenComplete((acquired, failure) -> {
+        detach(acquisition.whenComplete((acquired, failure) -> {
             if (acquired != null) {
                 send(acquired);
             } else if (failure != null) {
                 fail(CompletionCause.of(failure));
             }
-        });
+        }));
     }
 
     private void send(AuthenticatedConnection target) {
@@ -164,7 +164,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             channel.transportMetrics().recordRetry();
             latest = null;
             long delayMillis = backoff.nextMillisWithJitter(ClusterChannel.RANDOM);
-            channel.eventLoop().schedule(this::startAttempt, delayMillis, TimeUnit.MILLISECONDS);
+            detach(channel.eventLoop().schedule(this::startAttempt, delayMillis, TimeUnit.MILLISECONDS));
         } else {
             end(failed, status, kind);
         }
@@ -227,9 +227,9 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     private void onDeadline() {
         if (!answer.isDone()) {
             Outcome outcome = stop();
-            channel.describeEndpointFailures()
+            detach(channel.describeEndpointFailures()
                     .thenAccept(endpointFailures ->
-                            fail(CallFailedException.timeout(outcome, request.timeout(), endpointFailures)));
+                            fail(CallFailedException.timeout(outcome, request.timeout(), endpointFailures))));
         }
     }
 
@@ -278,13 +278,13 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             return;
         }
         // Every user may list the members. The health check has no token, so its answer may lack the term.
-        channel.call(RpcRequest.idempotent(
+        detach(channel.call(RpcRequest.idempotent(
                         ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance(), request.timeout()))
                 .thenAccept(members -> {
                     if (members.getHeader().getRaftTerm() > term && running == latest) {
                         fail(CallFailedException.of(EtcdError.TIMEOUT_AFTER_LEADER_FAILURE.toStatus(), stop()));
                     }
-                });
+                }));
     }
 
     @Override
@@ -331,7 +331,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             if (carried == null) {
                 startAlone();
             }
-            answer.whenComplete((done, failure) -> cancel());
+            detach(answer.whenComplete((done, failure) -> cancel()));
         }
 
         private void startAlone() {

@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.failover;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.failover.EndpointSearch.Requirement;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.internal.ExponentialBackoff;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any thread may ask for a member. Fields that are neither final nor atomic belong to the scheduler's thread.
  */
-// The ignored futures belong to scheduled tasks and to the last stages of chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class ActiveEndpoint<M extends MemberConnection> implements AutoCloseable {
     private static final long FAILBACK_TIMEOUT_SECONDS = 2;
 
@@ -105,11 +106,11 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
             return;
         }
         pendingRequests.add(pendingRequest);
-        pendingRequest.member.whenComplete(
+        detach(pendingRequest.member.whenComplete(
                 (found, failure) -> context.scheduler().execute(() -> {
                     pendingRequests.remove(pendingRequest);
                     endSearchIfIdle();
-                }));
+                })));
         search();
     }
 
@@ -149,7 +150,7 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
     private void scheduleOutageCheck() {
         if (!isOutageCheckScheduled) {
             isOutageCheckScheduled = true;
-            context.scheduler().schedule(this::checkOutage, OUTAGE_SECONDS, TimeUnit.SECONDS);
+            Future<?> unused = context.scheduler().schedule(this::checkOutage, OUTAGE_SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -159,7 +160,7 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
             isOutageCheckScheduled = false;
         } else {
             onOutage.run();
-            context.scheduler()
+            Future<?> unused = context.scheduler()
                     .schedule(() -> isOutageCheckScheduled = false, OUTAGE_REPORT_INTERVAL_SECONDS, TimeUnit.SECONDS);
         }
     }
@@ -199,7 +200,7 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
             isFailbackScheduled = true;
             long intervalMillis = context.failbackInterval().toMillis();
             long delayMillis = intervalMillis / 2 + context.random().nextLong(intervalMillis + 1);
-            context.scheduler().schedule(this::tryFailback, delayMillis, TimeUnit.MILLISECONDS);
+            Future<?> unused = context.scheduler().schedule(this::tryFailback, delayMillis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -217,7 +218,7 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
         EndpointSearch<M> failbackSearch =
                 new EndpointSearch<>(preferred, Requirement.SERVING, new FailbackHandler(), context);
         failbackSearch.start();
-        context.scheduler()
+        Future<?> unused = context.scheduler()
                 .schedule(
                         () -> {
                             failbackSearch.end();
@@ -304,9 +305,14 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
      * @param failbackInterval after which time, varied by up to 50 %, a client tries to return to its preferred member
      */
     public record FailoverContext(
-            ScheduledExecutorService scheduler, LongSupplier nanoClock, RandomGenerator random, Duration failbackInterval) {
+            ScheduledExecutorService scheduler,
+            LongSupplier nanoClock,
+            RandomGenerator random,
+            Duration failbackInterval) {
 
-        /** Creates the backoff for calls and connections. It finds a server within a second after the server is back. */
+        /**
+         * Creates the backoff for calls and connections. It finds a server within a second after the server is back.
+         */
         public static ExponentialBackoff newBackoff() {
             return new ExponentialBackoff(Duration.ofMillis(30), Duration.ofMillis(960));
         }
@@ -318,13 +324,14 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
         ResponseTimer timer();
 
         /**
-         * Called when the response is overdue and another member has passed a health check. Continues there if possible.
+         * Called when the response is overdue and another member has passed a health check. Continues there if
+         * possible.
          */
         void moveTo(M member);
 
         /**
-         * Called when the active member has changed. Moves there if an interruption does no harm, unless it runs on that
-         * connection already.
+         * Called when the active member has changed. Moves there if an interruption does no harm, unless it runs on
+         * that connection already.
          */
         void onActiveEndpointChanged(M active);
 

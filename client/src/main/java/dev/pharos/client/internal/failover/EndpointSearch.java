@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.failover;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import java.util.ArrayList;
@@ -23,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  *
  * Owner: the scheduler's thread.
  */
-// The ignored futures belong to scheduled tasks and to the last stages of chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class EndpointSearch<M extends MemberConnection> {
     /** What a member must fulfil to be found. */
     enum Requirement {
@@ -75,7 +75,7 @@ final class EndpointSearch<M extends MemberConnection> {
         }
         MemberAttempts attempts = new MemberAttempts(candidates.get(index), index);
         allAttempts.add(attempts);
-        scheduler.schedule(() -> tryMember(index + 1), HEAD_START_MILLIS, TimeUnit.MILLISECONDS);
+        Future<?> unused = scheduler.schedule(() -> tryMember(index + 1), HEAD_START_MILLIS, TimeUnit.MILLISECONDS);
         attempts.member.connect(attempts);
     }
 
@@ -129,7 +129,7 @@ final class EndpointSearch<M extends MemberConnection> {
                 succeed();
             } else if (!isEnded) {
                 isChecking = true;
-                member.checkHealth().thenAcceptAsync(this::onHealthChecked, scheduler);
+                detach(member.checkHealth().thenAcceptAsync(this::onHealthChecked, scheduler));
             }
         }
 

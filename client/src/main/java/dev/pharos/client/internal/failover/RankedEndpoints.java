@@ -30,7 +30,7 @@ public final class RankedEndpoints<M extends MemberConnection> {
     }
 
     /** Returns all members, the preferred one first. */
-    public List<M> members() {
+    List<M> members() {
         return members;
     }
 

@@ -15,7 +15,7 @@ public final class ResponseTimer {
     private volatile long thresholdNanos = DEFAULT_NANOS;
 
     /** Starts when a request was sent on this connection. */
-    public void start(Object connection, long now) {
+    void start(Object connection, long now) {
         startedAt = now;
         thresholdNanos = DEFAULT_NANOS;
         connectionId = connection;

@@ -4,6 +4,7 @@ import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
 import dev.pharos.client.internal.failover.ActiveEndpoint.TrackedCall;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * unreachable. Checks several times a second while any call waits. Any thread may add and remove calls; the checks run
  * on the scheduler's thread.
  */
-// The ignored futures belong to scheduled tasks.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class StallDetector<M extends MemberConnection> {
     private static final long CHECK_MILLIS = 250;
 
@@ -58,7 +57,7 @@ final class StallDetector<M extends MemberConnection> {
 
     private void scheduleCheck() {
         if (!isCheckScheduled.get() && isCheckScheduled.compareAndSet(false, true)) {
-            context.scheduler().schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            Future<?> unused = context.scheduler().schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.watch;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.client.internal.channel.RequestStream;
@@ -46,8 +48,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. The fields belong to the event loop, which also delivers the notifications.
  */
-// The ignored futures belong to scheduled tasks and to the last stages of chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class ResumingWatchStream implements AutoCloseable {
     /** The number of responses that are requested in advance. */
     private static final int PREFETCH = 16;
@@ -240,7 +240,8 @@ public final class ResumingWatchStream implements AutoCloseable {
             return;
         }
         int rejectedGeneration = generation;
-        channel.call(RpcRequest.idempotent(KVGrpc.getRangeMethod(), watch.countRequest(), PERMISSION_CHECK_TIMEOUT))
+        detach(channel.call(
+                        RpcRequest.idempotent(KVGrpc.getRangeMethod(), watch.countRequest(), PERMISSION_CHECK_TIMEOUT))
                 .whenComplete((found, thrown) -> runOnEventLoop(() -> {
                     if (thrown instanceof CallFailedException failure && !isTransient(failure)) {
                         watch.deliverRejection(
@@ -252,7 +253,7 @@ public final class ResumingWatchStream implements AutoCloseable {
                         reset();
                     }
                     retryLater(() -> enqueue(watch));
-                }));
+                })));
     }
 
     private static boolean isAboutToken(CallFailedException failure) {

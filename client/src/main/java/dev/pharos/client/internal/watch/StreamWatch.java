@@ -47,7 +47,7 @@ public final class StreamWatch {
     }
 
     /** Returns the original request. */
-    public WatchCreateRequest request() {
+    WatchCreateRequest request() {
         return request;
     }
 
@@ -158,8 +158,8 @@ public final class StreamWatch {
     }
 
     /**
-     * Joins fragmented watch responses, so that the events of a revision are never split. Complete revisions are passed on
-     * at once; at most one incomplete revision and one fragment are buffered. Owner: that of the watch.
+     * Joins fragmented watch responses, so that the events of a revision are never split. Complete revisions are passed
+     * on at once; at most one incomplete revision and one fragment are buffered. Owner: that of the watch.
      */
     static final class FragmentAssembler {
         /** The events of the incomplete revision. */

@@ -67,7 +67,9 @@ public record WatchNotification(
         String message = text < 0 ? reason : reason.substring(text + ERROR_TEXT_MARK.length());
         return EtcdError.withMessage(message)
                 .map(EtcdError::toStatus)
-                .orElseGet(() -> (message.startsWith(ErrorExplanation.QUOTA_EXCEEDED) ? Status.RESOURCE_EXHAUSTED : Status.CANCELLED)
+                .orElseGet(() -> (message.startsWith(ErrorExplanation.QUOTA_EXCEEDED)
+                                ? Status.RESOURCE_EXHAUSTED
+                                : Status.CANCELLED)
                         .withDescription(message));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.Requests;
+import dev.pharos.client.internal.channel.ClusterChannel.AdvertisedUrlFilter;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import java.time.Duration;

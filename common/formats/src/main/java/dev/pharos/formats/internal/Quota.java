@@ -45,7 +45,7 @@ public record Quota(Subject subject, Map<Limit, Long> limits) {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
-        public boolean isRate() {
+        boolean isRate() {
             return this == WRITES_PER_SECOND || this == BYTES_PER_SECOND;
         }
     }
@@ -141,8 +141,8 @@ public record Quota(Subject subject, Map<Limit, Long> limits) {
 
     /** Returns the reason to refuse a request. It is not in the status' details, which etcd's clients don't show. */
     public String describeExcess(Limit limit) {
-        return (limit.isRate() && limit(limit) > 0 ? ErrorExplanation.RATE_EXCEEDED : ErrorExplanation.QUOTA_EXCEEDED) + subject + " has a limit of "
-                + limit(limit) + " for " + limit.unit + "; see: pharos quota list";
+        return (limit.isRate() && limit(limit) > 0 ? ErrorExplanation.RATE_EXCEEDED : ErrorExplanation.QUOTA_EXCEEDED)
+                + subject + " has a limit of " + limit(limit) + " for " + limit.unit + "; see: pharos quota list";
     }
 
     /** Returns the error for a request that was not proposed because of a limit. */

@@ -33,7 +33,7 @@ public final class FairQueue<K, T> {
         queues.computeIfPresent(owner, (same, own) -> own.remove(item) && own.isEmpty() ? null : own);
     }
 
-    public int size(K owner) {
+    int size(K owner) {
         Deque<T> own = queues.get(owner);
         return own == null ? 0 : own.size();
     }

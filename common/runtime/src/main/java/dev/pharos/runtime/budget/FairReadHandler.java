@@ -1,5 +1,7 @@
 package dev.pharos.runtime.budget;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
@@ -16,8 +18,6 @@ import java.util.function.LongSupplier;
  * cancelled immediately would block all other clients for a second. A connection whose client doesn't read its
  * responses isn't read from either. Owned by the event loop of the connection.
  */
-// A connection that was closed in the meantime needs no next turn.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class FairReadHandler extends ChannelDuplexHandler {
     public static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int MIN_PIECE_BYTES = 1024;
@@ -171,7 +171,7 @@ public final class FairReadHandler extends ChannelDuplexHandler {
 
     private void scheduleTurn(ChannelHandlerContext ctx) {
         // A task without a delay would run before the loop handles its other connections.
-        ctx.executor().schedule(() -> resume(ctx), 1 + throttleNanos, TimeUnit.NANOSECONDS);
+        detach(ctx.executor().schedule(() -> resume(ctx), 1 + throttleNanos, TimeUnit.NANOSECONDS));
         throttleNanos = 0;
     }
 
@@ -224,9 +224,9 @@ public final class FairReadHandler extends ChannelDuplexHandler {
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         isClosing |= wastedFramesInTurn > 0 && !waiting.isEmpty();
         if (isClosing) {
-            ctx.executor().schedule(() -> ctx.close(promise), FLOOD_CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+            detach(ctx.executor().schedule(() -> ctx.close(promise), FLOOD_CLOSE_MILLIS, TimeUnit.MILLISECONDS));
         } else {
-            ctx.close(promise);
+            detach(ctx.close(promise));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pharos.runtime.http;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static java.util.Objects.requireNonNull;
 
 import dev.pharos.wire.internal.FairBudget;
@@ -14,8 +15,6 @@ import java.util.Map;
 import java.util.Set;
 
 /** Keeps the connections of the listeners on one event loop within their common limits. Belongs to that loop. */
-// The pipeline shows that a channel is closed.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class HttpConnections {
     private static final long PAGES_BYTES = 8 << 20;
 
@@ -117,7 +116,7 @@ public final class HttpConnections {
 
         private void close() {
             forget();
-            channel.close();
+            detach(channel.close());
         }
 
         /** A request that is still being handled keeps its memory, and closing the connection again frees nothing. */

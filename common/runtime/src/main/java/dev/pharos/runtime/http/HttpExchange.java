@@ -1,5 +1,7 @@
 package dev.pharos.runtime.http;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.runtime.http.HttpService.Reply;
 import dev.pharos.runtime.http.HttpService.Request;
 import dev.pharos.wire.value.Bytes;
@@ -48,8 +50,6 @@ import org.jspecify.annotations.Nullable;
  * connection after that answer. Netty's aggregator is of no use here: it refuses requests by itself, without end, even
  * if nobody reads.
  */
-// The pipeline shows that a channel is closed, and the other ignored futures are the last stages of their chains.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     /** Names that no web site can have; they protect a loopback listener against DNS rebinding. */
     private static final Pattern LOCAL_HOST = Pattern.compile("(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?");
@@ -136,7 +136,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         if (event instanceof ChannelInputShutdownEvent) {
             isLast = true;
             if (!isAnswering) {
-                ctx.close();
+                detach(ctx.close());
             } else if (limits.isPersistent() && connection.isWaiting) {
                 closeAfter(ctx, HALF_CLOSED_TIMEOUT);
             }
@@ -155,7 +155,8 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
             if (isFromWebPage(ctx, request.headers())) {
                 refuse(ctx, 403, "this port is for programs; call it as localhost, and not from a web page");
             } else if (HttpUtil.is100ContinueExpected(request)) {
-                ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+                detach(ctx.writeAndFlush(
+                        new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE)));
             }
         } else if (part instanceof HttpContent content) {
             onContent(ctx, content);
@@ -226,7 +227,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         if (limits.isPersistent()) {
             cancelTimeout();
         }
-        reply.exceptionally(failure -> {
+        detach(reply.exceptionally(failure -> {
                     System.getLogger(HttpService.class.getName())
                             .log(System.Logger.Level.WARNING, "an HTTP request has failed: " + failure);
                     return Reply.text(500, "the request has failed; the program's log has the reason");
@@ -237,7 +238,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
                     } else {
                         ctx.executor().execute(() -> send(ctx, done));
                     }
-                });
+                }));
     }
 
     private void send(ChannelHandlerContext ctx, Reply reply) {
@@ -251,7 +252,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         sent.addListener(done -> {
             connection.release();
             if (isLast || !done.isSuccess()) {
-                ctx.close();
+                detach(ctx.close());
             } else {
                 isAnswering = false;
                 abandoned = new CompletableFuture<>();
@@ -285,6 +286,6 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        ctx.close();
+        detach(ctx.close());
     }
 }

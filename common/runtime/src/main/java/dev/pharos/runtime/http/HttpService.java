@@ -39,7 +39,7 @@ public final class HttpService implements AutoCloseable {
     public record Limits(
             int maxConnections, int maxBodyBytes, int connectionBytes, Duration timeout, boolean isPersistent) {
         /** For a few pages, such as metrics. */
-        public static final Limits PAGES = new Limits(256, 0, 0, Duration.ofSeconds(30), false);
+        static final Limits PAGES = new Limits(256, 0, 0, Duration.ofSeconds(30), false);
     }
 
     /**

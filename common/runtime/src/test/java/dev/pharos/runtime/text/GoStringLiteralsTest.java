@@ -17,7 +17,8 @@ final class GoStringLiteralsTest {
     void everything_else_is_escaped() {
         assertThat(GoStringLiterals.quote("\"\\\n\t\r\b\f\u0007\u000b")).isEqualTo("\"\\\"\\\\\\n\\t\\r\\b\\f\\a\\v\"");
         assertThat(GoStringLiterals.quote("\0\u001f\u007f")).isEqualTo("\"\\x00\\x1f\\x7f\"");
-        assertThat(GoStringLiterals.quote(ByteText.ofUnicode("\u00a0\u200b\ufeff"))).isEqualTo("\"\\u00a0\\u200b\\ufeff\"");
+        assertThat(GoStringLiterals.quote(ByteText.ofUnicode("\u00a0\u200b\ufeff")))
+                .isEqualTo("\"\\u00a0\\u200b\\ufeff\"");
     }
 
     @Test
@@ -36,7 +37,8 @@ final class GoStringLiteralsTest {
             all.append((char) i);
         }
         all.append(ByteText.ofUnicode("\u00e4\u200b\ud83d\ude00"));
-        assertThat(GoStringLiterals.unquote(GoStringLiterals.quote(all.toString()))).contains(all.toString());
+        assertThat(GoStringLiterals.unquote(GoStringLiterals.quote(all.toString())))
+                .contains(all.toString());
         assertThat(GoStringLiterals.unquote("\"\\101\\u00e4\"")).contains("A" + ByteText.ofUnicode("\u00e4"));
     }
 

@@ -1,5 +1,6 @@
 package dev.pharos.discovery.health.probe;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
@@ -91,7 +92,7 @@ public record HttpProbe(
         /** Closes the connection if the body has not ended. */
         void stop() {
             if (!isEnded) {
-                CompletableFuture<?> unused = subscription.thenAccept(Flow.Subscription::cancel);
+                detach(subscription.thenAccept(Flow.Subscription::cancel));
             }
         }
     }

@@ -1,7 +1,6 @@
 /**
- * The interface to a disk: {@link dev.pharos.raft.storage.disk.Disk} for a directory and {@link
- * dev.pharos.raft.storage.disk.DiskFile} for a file in it. There is an implementation for real directories, and {@link
- * dev.pharos.raft.storage.disk.StorageException} for all failures of the storage.
+ * The interface to a disk: {@link Disk} for a directory and {@link DiskFile} for a file in it. There is an
+ * implementation for real directories, and {@link StorageException} for all failures of the storage.
  *
  * <p>The interface promises only what a real disk does: written data is durable only after {@code sync}, and names only
  * after {@code syncDirectory}.

@@ -571,7 +571,9 @@ public final class ConfigFollower implements AutoCloseable {
                     files.put(
                             key,
                             new ConfigEntry(
-                                    Bytes.copyOf(Base64.getDecoder().decode(parts[1])), Long.parseLong(parts[0]), false));
+                                    Bytes.copyOf(Base64.getDecoder().decode(parts[1])),
+                                    Long.parseLong(parts[0]),
+                                    false));
                 });
                 Map<String, String> refused = new TreeMap<>();
                 json.getAsJsonObject("refused").asMap().forEach((key, hash) -> refused.put(key, hash.getAsString()));

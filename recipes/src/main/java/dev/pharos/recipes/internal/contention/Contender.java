@@ -1,5 +1,7 @@
 package dev.pharos.recipes.internal.contention;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
@@ -21,8 +23,6 @@ import java.util.function.Consumer;
  * step is under way at a time; each hands the fields over to the next. When the future is completed, by anybody, no
  * further step follows.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class Contender {
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
@@ -70,26 +70,26 @@ final class Contender {
             entry = entry.and(queue.isEmpty()).otherwise(queue.getLast());
         }
         CompletableFuture<TxnResult> written = handOver(keys.write(entry, this::mayRetry));
-        result.whenComplete((position, failure) -> {
+        detach(result.whenComplete((position, failure) -> {
             if (failure != null) {
-                written.whenComplete((response, none) -> keys.release());
+                detach(written.whenComplete((response, none) -> keys.release()));
             }
-        });
-        written.whenComplete((response, failure) -> {
+        }));
+        detach(written.whenComplete((response, failure) -> {
             if (failure == null) {
                 then(written, entered -> onEntered(entered, () -> enter(value, false, onLeaseLost)));
             } else if (CompletionCause.of(failure) instanceof SessionLostException lost) {
-                keys.release();
+                detach(keys.release());
                 onLeaseLost.accept(lost);
             } else {
                 fail(failure);
             }
-        });
+        }));
     }
 
     /** @param enterAnyway for a queue that is empty apart from the keys of nested queues */
     private void onEntered(TxnResult response, Runnable enterAnyway) {
-        keys.lost().thenRun(() -> fail(keys.lossException()));
+        detach(keys.lost().thenRun(() -> fail(keys.lossException())));
         if (response.succeeded()) {
             revision = response.revision();
             awaitOlder(response.get(0));
@@ -172,7 +172,7 @@ final class Contender {
             } else if (predecessor.isEmpty() || (isLastCheck && queue.isAdvisory())) {
                 succeed();
             } else if (isLastCheck) {
-                new HeadPosition(keys, revision).leave().thenRun(() -> result.complete(Optional.empty()));
+                detach(new HeadPosition(keys, revision).leave().thenRun(() -> result.complete(Optional.empty())));
             } else {
                 awaitPredecessor(predecessor.get(), response.revision());
             }
@@ -187,32 +187,32 @@ final class Contender {
     private void awaitTurn() {
         CompletableFuture<?> turn = queue.awaitTurn(keys.key(), revision);
         cancelAtTheEnd(turn);
-        handOver(turn).whenComplete((response, failure) -> {
+        detach(handOver(turn).whenComplete((response, failure) -> {
             if (failure == null) {
                 succeed();
             } else {
                 checkPosition();
             }
-        });
+        }));
     }
 
     private void awaitPredecessor(KeyValue predecessor, long readRevision) {
         WatchOptions key = WatchOptions.key(predecessor.key()).fromRevision(readRevision + 1);
         CompletableFuture<Void> deletion = FirstMatchingEvent.await(keys.client(), key, WatchEvent::isDelete);
         cancelAtTheEnd(deletion);
-        deletion.whenComplete((nothing, failure) -> {
+        detach(deletion.whenComplete((nothing, failure) -> {
             if (failure == null || deletion.isCancelled()) {
                 checkPosition();
             } else {
                 CompletableFuture<Void> delay = backoff.after(failure);
                 cancelAtTheEnd(delay);
-                handOver(delay).whenComplete((elapsed, cancelled) -> checkPosition());
+                detach(handOver(delay).whenComplete((elapsed, cancelled) -> checkPosition()));
             }
-        });
+        }));
     }
 
     private void cancelAtTheEnd(CompletableFuture<?> wait) {
-        result.whenComplete((position, failure) -> wait.cancel(false));
+        detach(result.whenComplete((position, failure) -> wait.cancel(false)));
         limit.whenReached(() -> wait.cancel(false));
     }
 }

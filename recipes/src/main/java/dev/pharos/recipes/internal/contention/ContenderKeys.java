@@ -1,5 +1,7 @@
 package dev.pharos.recipes.internal.contention;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Delete;
@@ -32,8 +34,6 @@ import java.util.function.Supplier;
  * The keys of one contender, from before they are written until they are certainly deleted, and the lease that they are
  * bound to. Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class ContenderKeys implements SessionListener {
     private static final Duration MAX_OUTAGE = Duration.ofHours(1);
 
@@ -196,7 +196,7 @@ final class ContenderKeys implements SessionListener {
         if (!releasing) {
             releasing = true;
             subscription.close();
-            RetryingCall.start(client(), () -> true, () -> explainFailure(deletion.get()))
+            detach(RetryingCall.start(client(), () -> true, () -> explainFailure(deletion.get()))
                     .whenComplete((result, failure) -> {
                         if (failure == null) {
                             wasMissing = !result.value() && !result.ambiguous();
@@ -207,7 +207,7 @@ final class ContenderKeys implements SessionListener {
                         } else {
                             released.completeExceptionally(failure);
                         }
-                    });
+                    }));
         }
         return released.copy();
     }
@@ -246,6 +246,6 @@ final class ContenderKeys implements SessionListener {
     /** After an outage, the cluster keeps a lease for up to minutes, and its keys would block all other contenders. */
     private void deleteAfterLoss() {
         long deadline = System.nanoTime() + MAX_OUTAGE.toNanos();
-        RetryingCall.start(client(), () -> System.nanoTime() - deadline < 0, this::delete);
+        detach(RetryingCall.start(client(), () -> System.nanoTime() - deadline < 0, this::delete));
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.internal.contention;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
@@ -29,8 +31,6 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Immutable and thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class ContenderQueue {
     /** A process may have several contenders with the same lease; the number keeps their keys apart. */
     private static final AtomicLong LAST_NUMBER = new AtomicLong();
@@ -121,7 +121,7 @@ public final class ContenderQueue {
             String value, WaitLimit limit, CompletableFuture<Optional<HeadPosition>> result, boolean mayRestart) {
         CompletableFuture<KeepAliveLease> lease = session.leaseAsync();
         if (!lease.isDone()) {
-            result.whenComplete((position, failure) -> lease.cancel(false));
+            detach(result.whenComplete((position, failure) -> lease.cancel(false)));
             Runnable stopWaiting = () -> session.tryLeaseAsync().exceptionally(failure -> {
                 lease.completeExceptionally(failure);
                 return null;
@@ -133,7 +133,7 @@ public final class ContenderQueue {
                         .execute(stopWaiting);
             }
         }
-        lease.whenComplete((granted, failure) -> {
+        detach(lease.whenComplete((granted, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(SessionLostException.causeOf(failure));
             } else if (!result.isDone()) {
@@ -145,7 +145,7 @@ public final class ContenderQueue {
                     }
                 });
             }
-        });
+        }));
     }
 
     private ContenderKeys newKeys(KeepAliveLease lease) {

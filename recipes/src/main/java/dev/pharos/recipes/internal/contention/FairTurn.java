@@ -1,5 +1,7 @@
 package dev.pharos.recipes.internal.contention;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
@@ -27,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A turn only decides who wins. The update keeps its own conditions, so it stays correct if the turn is lost, cannot
  * be taken, or is ignored by another client.
  */
-// Nothing waits for the end of the session.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class FairTurn {
     /**
      * A turn costs four writes, and makes others fail. With their delays, these attempts take about a tenth of a
@@ -107,7 +107,7 @@ public final class FairTurn {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> left = leaveQueues();
-        left.thenRunAsync(own::close, client.dispatcher().serialExecutor());
+        detach(left.thenRunAsync(own::close, client.dispatcher().serialExecutor()));
         return client.dispatcher().dispatch(left);
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.internal.contention;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.watch.WatchBatch;
@@ -12,8 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** Waits for the first watch event that matches a condition, and then ends the watch. */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class FirstMatchingEvent implements WatchListener {
     private final Predicate<WatchEvent> condition;
     private final CompletableFuture<Void> result = new CompletableFuture<>();
@@ -29,7 +29,7 @@ public final class FirstMatchingEvent implements WatchListener {
     public static CompletableFuture<Void> await(Client client, WatchOptions options, Predicate<WatchEvent> condition) {
         FirstMatchingEvent listener = new FirstMatchingEvent(condition);
         Watcher watcher = client.watchAsync(options, listener);
-        listener.result.whenComplete((done, failure) -> watcher.close());
+        detach(listener.result.whenComplete((done, failure) -> watcher.close()));
         return listener.result;
     }
 

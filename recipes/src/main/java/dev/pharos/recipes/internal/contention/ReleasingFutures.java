@@ -1,5 +1,7 @@
 package dev.pharos.recipes.internal.contention;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.recipes.session.SessionLostException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -9,8 +11,6 @@ import java.util.function.Function;
  * Maps futures whose results must be released, such as locks, if no caller takes them any more. Without
  * this, a result would be lost if the future completes at the moment when it is cancelled.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class ReleasingFutures {
     private ReleasingFutures() {}
 
@@ -22,7 +22,7 @@ public final class ReleasingFutures {
     public static <S, T> CompletableFuture<T> map(
             CompletableFuture<S> future, Function<? super S, ? extends T> mapper, Consumer<? super T> release) {
         CompletableFuture<T> mapped = new CompletableFuture<>();
-        future.whenComplete((value, failure) -> {
+        detach(future.whenComplete((value, failure) -> {
             if (failure != null) {
                 mapped.completeExceptionally(SessionLostException.causeOf(failure));
                 return;
@@ -31,8 +31,8 @@ public final class ReleasingFutures {
             if (!mapped.complete(result)) {
                 release.accept(result);
             }
-        });
-        mapped.whenComplete((ignored, failure) -> future.cancel(false));
+        }));
+        detach(mapped.whenComplete((ignored, failure) -> future.cancel(false)));
         return mapped;
     }
 
@@ -45,22 +45,22 @@ public final class ReleasingFutures {
     public static <S, T> CompletableFuture<T> compose(
             CompletableFuture<S> future, Function<? super S, CompletableFuture<T>> next, Consumer<? super T> release) {
         CompletableFuture<T> mapped = new CompletableFuture<>();
-        future.whenComplete((value, failure) -> {
+        detach(future.whenComplete((value, failure) -> {
             if (failure != null) {
                 mapped.completeExceptionally(SessionLostException.causeOf(failure));
                 return;
             }
             CompletableFuture<T> nextFuture = next.apply(value);
-            mapped.whenComplete((ignored, none) -> nextFuture.cancel(false));
-            nextFuture.whenComplete((result, reason) -> {
+            detach(mapped.whenComplete((ignored, none) -> nextFuture.cancel(false)));
+            detach(nextFuture.whenComplete((result, reason) -> {
                 if (reason != null) {
                     mapped.completeExceptionally(SessionLostException.causeOf(reason));
                 } else if (!mapped.complete(result)) {
                     release.accept(result);
                 }
-            });
-        });
-        mapped.whenComplete((ignored, failure) -> future.cancel(false));
+            }));
+        }));
+        detach(mapped.whenComplete((ignored, failure) -> future.cancel(false)));
         return mapped;
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.internal.contention;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.internal.Futures;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.SessionLostException;
@@ -16,8 +18,6 @@ import java.util.function.Function;
  * the client's call timeout. When the limit is reached, the operation asks the cluster once more, so its result is the
  * cluster's answer or an exception, however short the timeout was. Thread-safe.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class WaitLimit {
     private final CompletableFuture<Void> reached = new CompletableFuture<>();
     private final boolean isBlocking;
@@ -64,7 +64,7 @@ public final class WaitLimit {
             return Futures.awaitInterruptibly(result);
         } catch (InterruptedException interruption) {
             result.cancel(false);
-            result.thenAccept(release);
+            detach(result.thenAccept(release));
             throw interruption;
         } catch (SessionLostException lost) {
             throw lost.rethrown();
@@ -94,7 +94,7 @@ public final class WaitLimit {
 
     /** Runs the action when the limit is reached, or now if it has been reached. */
     public void whenReached(Runnable action) {
-        reached.thenRun(action);
+        detach(reached.thenRun(action));
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.internal.retry;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
@@ -15,8 +17,6 @@ import java.util.function.Supplier;
  * Repeats a call to the cluster until it succeeds. Use it for reads, and for writes whose conditions detect that they
  * were applied before. One request is in flight at a time, and none after the future is done.
  */
-// The futures of the last callbacks in a chain are ignored.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class RetryingCall<A> {
     private static final Duration MAX_DELAY = Duration.ofSeconds(1);
 
@@ -54,7 +54,7 @@ public final class RetryingCall<A> {
     public static <A> CompletableFuture<RetryResult<A>> start(
             Client client, BooleanSupplier mayRetry, Supplier<CompletableFuture<A>> request) {
         RetryingCall<A> retryingCall = new RetryingCall<>(client, mayRetry, request);
-        retryingCall.result.whenComplete((value, failure) -> retryingCall.attempt.cancel(false));
+        detach(retryingCall.result.whenComplete((value, failure) -> retryingCall.attempt.cancel(false)));
         retryingCall.ask();
         return retryingCall.result;
     }
@@ -65,13 +65,13 @@ public final class RetryingCall<A> {
         }
         CompletableFuture<A> next = request.get();
         attempt = next;
-        next.whenComplete((value, failure) -> {
+        detach(next.whenComplete((value, failure) -> {
             if (failure == null) {
                 result.complete(new RetryResult<>(value, ambiguous));
             } else {
                 handleFailure(CompletionCause.of(failure));
             }
-        });
+        }));
         if (result.isDone()) {
             next.cancel(false);
         }
@@ -80,7 +80,8 @@ public final class RetryingCall<A> {
     private void handleFailure(Throwable cause) {
         ambiguous |= cause instanceof CallOutcomeUnknownException;
         if (cause instanceof CallFailedException call && call.isTransient() && mayRetry.getAsBoolean()) {
-            backoff.after(call).thenRunAsync(this::ask, client.dispatcher().serialExecutor());
+            detach(backoff.after(call)
+                    .thenRunAsync(this::ask, client.dispatcher().serialExecutor()));
         } else {
             result.completeExceptionally(ambiguous ? toUnknownOutcome(cause) : cause);
         }

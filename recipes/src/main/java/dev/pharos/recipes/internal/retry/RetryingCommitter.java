@@ -1,5 +1,7 @@
 package dev.pharos.recipes.internal.retry;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
@@ -147,7 +149,9 @@ public final class RetryingCommitter {
         static IdempotencyToken create(long revision) {
             String number = UUID.randomUUID().toString();
             return new IdempotencyToken(
-                    Bytes.fromUtf8(RetryingCommitter.SHARED_PREFIX + number.charAt(0)), Bytes.fromUtf8(number), revision);
+                    Bytes.fromUtf8(RetryingCommitter.SHARED_PREFIX + number.charAt(0)),
+                    Bytes.fromUtf8(number),
+                    revision);
         }
 
         Put put() {
@@ -170,8 +174,6 @@ public final class RetryingCommitter {
      * Commits one write that must not be applied twice. One request is in flight at a time; each step hands the
      * fields over to the next.
      */
-    // The futures of the last callbacks in a chain are ignored.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class NonIdempotentCommit<R> {
         private static final Duration MAX_DELAY = Duration.ofMillis(500);
 
@@ -217,13 +219,13 @@ public final class RetryingCommitter {
             if (response.isDone()) {
                 return;
             }
-            client.dispatcher().dispatch(request.apply(fence)).whenComplete((result, failure) -> {
+            detach(client.dispatcher().dispatch(request.apply(fence)).whenComplete((result, failure) -> {
                 if (failure == null) {
                     response.complete(result);
                 } else {
                     handleFailure(CompletionCause.of(failure));
                 }
-            });
+            }));
         }
 
         private void handleFailure(Throwable cause) {
@@ -235,7 +237,7 @@ public final class RetryingCommitter {
                     && call.isTransient()
                     && mayRetry.getAsBoolean()) {
                 Runnable next = ambiguous ? this::findToken : this::send;
-                backoff.after(call).thenRunAsync(next, executor);
+                detach(backoff.after(call).thenRunAsync(next, executor));
             } else {
                 fence.settleEventually();
                 response.completeExceptionally(ambiguous ? RetryingCall.toUnknownOutcome(cause) : cause);
@@ -244,7 +246,7 @@ public final class RetryingCommitter {
 
         /** Once the fence is settled, the token shows for certain whether the transaction was applied. */
         private void findToken() {
-            client.dispatcher()
+            detach(client.dispatcher()
                     .dispatch(fence.settle())
                     .thenCompose(settled -> token.orElseThrow().findRevision(client))
                     .thenCompose(revision -> revision.isPresent()
@@ -259,13 +261,11 @@ public final class RetryingCommitter {
                             ambiguous = false;
                             send();
                         }
-                    });
+                    }));
         }
     }
 
     /** Searches the history of a key for a token that others have overwritten since. */
-    // The futures of the last callbacks in a chain are ignored.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class TokenHistorySearch implements WatchListener {
         private final IdempotencyToken token;
         private final long lastRevision;
@@ -285,7 +285,7 @@ public final class RetryingCommitter {
             TokenHistorySearch search = new TokenHistorySearch(token, lastRevision);
             Watcher watcher =
                     client.watchAsync(WatchOptions.key(token.key()).fromRevision(token.sinceRevision() + 1), search);
-            search.result.whenComplete((revision, failure) -> watcher.close());
+            detach(search.result.whenComplete((revision, failure) -> watcher.close()));
             return search.result;
         }
 

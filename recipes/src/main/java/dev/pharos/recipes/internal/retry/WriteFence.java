@@ -1,5 +1,7 @@
 package dev.pharos.recipes.internal.retry;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -46,8 +48,6 @@ import java.util.function.LongFunction;
  *
  * <p>Thread-safe. Futures complete on the network thread. Cancelling one doesn't stop its request.
  */
-// A stage that returns a future is followed by thenCompose, which waits for it.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class WriteFence {
     /** The usual prefix of fence keys, away from the keys that applications read. */
     public static final String SHARED_PREFIX = "pharos/fence/";
@@ -288,7 +288,7 @@ public final class WriteFence {
 
     /** For a caller that gives up: retries {@link #settle} in the background, until the client is closed. */
     public void settleEventually() {
-        CompletableFuture<?> unused = RetryingCall.start(context.client, () -> true, this::settle);
+        detach(RetryingCall.start(context.client, () -> true, this::settle));
     }
 
     private CompletableFuture<?> invalidate(Ticket ticket) {

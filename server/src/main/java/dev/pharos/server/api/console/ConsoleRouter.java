@@ -131,7 +131,9 @@ final class ConsoleRouter implements RequestHandler {
         return response.with("ETag", tag).with("Cache-Control", "no-cache").with("Vary", "Accept-Encoding");
     }
 
-    /** The HTML, scripts and styles of the web console. Each file is read once, when it is first needed. Thread-safe. */
+    /**
+     * The HTML, scripts and styles of the web console. Each file is read once, when it is first needed. Thread-safe.
+     */
     static final class ConsoleFiles {
         /** The files need nothing from other origins, no inline code, and never parse text as HTML. */
         static final String CONTENT_SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
@@ -157,7 +159,9 @@ final class ConsoleRouter implements RequestHandler {
          */
         record StaticFile(String contentType, String version, ByteBuffer content, ByteBuffer gzipped) {}
 
-        /** Finds a file by its path below {@code /ui/}; the empty path is that of the page itself. May block briefly. */
+        /**
+         * Finds a file by its path below {@code /ui/}; the empty path is that of the page itself. May block briefly.
+         */
         Optional<StaticFile> find(String path) {
             Matcher name = NAME.matcher(path.isEmpty() ? "index.html" : path);
             String type = name.matches() ? CONTENT_TYPES.get(name.group(1)) : null;

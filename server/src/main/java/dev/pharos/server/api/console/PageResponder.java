@@ -1,5 +1,7 @@
 package dev.pharos.server.api.console;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.backend.Backend.BackendClosedException;
@@ -35,7 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -308,7 +309,9 @@ final class PageResponder implements AutoCloseable {
         prometheusQueue.close();
     }
 
-    /** Runs renderings on a few threads. Tenants take turns, and the memory of waiting requests is limited. Thread-safe. */
+    /**
+     * Runs renderings on a few threads. Tenants take turns, and the memory of waiting requests is limited. Thread-safe.
+     */
     static final class RenderQueue implements AutoCloseable {
 
         private final FairBudget waiting;
@@ -342,7 +345,7 @@ final class PageResponder implements AutoCloseable {
             }
             CompletableFuture<Void> finished = new CompletableFuture<>();
             CompletableFuture<?> previous = lastTasks.put(tenant, finished);
-            Future<?> unused = Objects.requireNonNullElse(previous, CompletableFuture.completedFuture(null))
+            detach(Objects.requireNonNullElse(previous, CompletableFuture.completedFuture(null))
                     .thenRunAsync(task, threads)
                     .whenComplete((done, failure) -> {
                         memory.close();
@@ -351,7 +354,7 @@ final class PageResponder implements AutoCloseable {
                         if (!threads.isShutdown()) {
                             finished.complete(null);
                         }
-                    });
+                    }));
         }
 
         @Override

@@ -1,5 +1,7 @@
 package dev.pharos.server.api.console;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.console.page.PageRenderer.PageException;
@@ -19,7 +21,6 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
-import java.util.concurrent.Future;
 
 /** The web console of one member, with its threads. Thread-safe. */
 public final class WebConsole implements AutoCloseable {
@@ -78,7 +79,9 @@ public final class WebConsole implements AutoCloseable {
         streams.close();
     }
 
-    /** The gRPC service {@code pharospb.Console}: the data of the console's pages, for the commands of {@code pharos}. */
+    /**
+     * The gRPC service {@code pharospb.Console}: the data of the console's pages, for the commands of {@code pharos}.
+     */
     private static final class ConsoleService extends ConsoleGrpc.ConsoleImplBase {
         private final PageResponder responder;
 
@@ -90,7 +93,7 @@ public final class WebConsole implements AutoCloseable {
         public void render(RenderRequest request, StreamObserver<RenderResponse> observer) {
             ServerCallStreamObserver<RenderResponse> call = (ServerCallStreamObserver<RenderResponse>) observer;
             call.setOnCancelHandler(() -> {});
-            Future<?> unused = responder
+            detach(responder
                     .render(
                             request,
                             ClientCredentials.current(),
@@ -98,12 +101,14 @@ public final class WebConsole implements AutoCloseable {
                             call::isCancelled)
                     .whenComplete((json, failure) -> {
                         if (failure == null) {
-                            call.onNext(RenderResponse.newBuilder().setJson(json).build());
+                            call.onNext(
+                                    RenderResponse.newBuilder().setJson(json).build());
                             call.onCompleted();
                         } else {
-                            call.onError(toStatus(PageResponder.explain(failure)).asRuntimeException());
+                            call.onError(
+                                    toStatus(PageResponder.explain(failure)).asRuntimeException());
                         }
-                    });
+                    }));
         }
 
         private static Status toStatus(PageException failure) {

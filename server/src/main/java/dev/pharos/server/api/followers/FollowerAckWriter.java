@@ -1,5 +1,6 @@
 package dev.pharos.server.api.followers;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.protobuf.ByteString;
@@ -28,7 +29,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -266,7 +266,7 @@ final class FollowerAckWriter {
     private <T> void send(Supplier<CompletionStage<T>> request, Consumer<T> onSuccess, Consumer<Throwable> onFailure) {
         isWriting = true;
         // The operations may also throw.
-        Future<?> unused = CompletableFuture.completedFuture(request)
+        detach(CompletableFuture.completedFuture(request)
                 .thenCompose(Supplier::get)
                 .whenComplete((response, failure) -> {
                     synchronized (this) {
@@ -279,7 +279,7 @@ final class FollowerAckWriter {
                         }
                         write();
                     }
-                });
+                }));
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.pharos.server.api.followers;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
@@ -38,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -166,10 +167,10 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
     @Override
     public void isWatched(IsWatchedRequest request, StreamObserver<IsWatchedResponse> call) {
         ((ServerCallStreamObserver<?>) call).setOnCancelHandler(() -> {});
-        Future<?> unused = search(request).thenAccept(isWatched -> {
+        detach(search(request).thenAccept(isWatched -> {
             call.onNext(IsWatchedResponse.newBuilder().setWatched(isWatched).build());
             call.onCompleted();
-        });
+        }));
     }
 
     /** Never fails: a member that doesn't answer, or one of etcd, may have a watch. */

@@ -1,12 +1,17 @@
 package dev.pharos.server.api.gateway;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.protobuf.Message;
+import dev.pharos.server.api.gateway.GatewayCall.GatewayResponse;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.HttpServerExchange.ProtocolUpgrade;
 import dev.pharos.server.network.http.RequestHead;
 import dev.pharos.server.network.limits.ReceiveBudget;
+import dev.pharos.server.security.Authenticator;
+import dev.pharos.wire.internal.GatewayHttpStatus;
 import dev.pharos.wire.internal.GrpcRefusal;
 import io.grpc.Channel;
 import io.grpc.Metadata;
@@ -19,9 +24,12 @@ import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.handler.codec.http.websocketx.WebSocketVersion;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** etcd's JSON gateway: handles requests under {@code /v3/} by calling gRPC methods over a channel. Thread-safe. */
 public final class JsonGateway {
@@ -96,8 +104,6 @@ public final class JsonGateway {
     }
 
     /** Upgrades a connection to a WebSocket for one gateway call, when the upgrade request has ended. */
-    // A failed write shows as the end of the channel.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class WebsocketUpgrade implements ExchangeListener, ProtocolUpgrade {
         /** The only supported sub-protocol, which carries the token. */
         private static final String SUBPROTOCOL = "Bearer";
@@ -115,16 +121,21 @@ public final class JsonGateway {
 
         static boolean isRequested(RequestHead head) {
             return head.isGet()
-                    && head.header("Upgrade").filter("websocket"::equalsIgnoreCase).isPresent()
+                    && head.header("Upgrade")
+                            .filter("websocket"::equalsIgnoreCase)
+                            .isPresent()
                     && head.header("Connection")
-                            .filter(values ->
-                                    Stream.of(values.split(",")).map(String::trim).anyMatch("upgrade"::equalsIgnoreCase))
+                            .filter(values -> Stream.of(values.split(","))
+                                    .map(String::trim)
+                                    .anyMatch("upgrade"::equalsIgnoreCase))
                             .isPresent();
         }
 
         /** Whether the request has a key and a supported version; without a key there is no valid response. */
         static boolean isValid(RequestHead head) {
-            return head.header("Sec-WebSocket-Key").filter(key -> !key.isBlank()).isPresent()
+            return head.header("Sec-WebSocket-Key")
+                            .filter(key -> !key.isBlank())
+                            .isPresent()
                     && head.header("Sec-WebSocket-Version")
                             .filter(WebSocketVersion.V13.toHttpHeaderValue()::equals)
                             .isPresent();
@@ -137,9 +148,11 @@ public final class JsonGateway {
 
         @Override
         public void takeOver(ChannelHandlerContext place, FullHttpRequest request, ReceiveBudget budget) {
-            WebSocketGatewayCall call = new WebSocketGatewayCall(settings, method, GrpcMetadataMapper.of(exchange), budget);
+            WebSocketGatewayCall call =
+                    new WebSocketGatewayCall(settings, method, GrpcMetadataMapper.of(exchange), budget);
             place.pipeline().addAfter(place.name(), null, call);
-            new Handshaker(exchange.head().path(), settings.maxTextBytes(), call).handshake(place.channel(), request);
+            detach(new Handshaker(exchange.head().path(), settings.maxTextBytes(), call)
+                    .handshake(place.channel(), request));
         }
 
         /** A handshaker whose frame decoder reports the memory of incomplete frames to the call. */
@@ -158,7 +171,9 @@ public final class JsonGateway {
                     public void channelRead(ChannelHandlerContext ctx, Object input) throws Exception {
                         super.channelRead(ctx, input);
                         call.reportHeldBytes(
-                                actualReadableBytes() == 0 ? 0 : internalBuffer().capacity());
+                                actualReadableBytes() == 0
+                                        ? 0
+                                        : internalBuffer().capacity());
                     }
                 };
             }
@@ -212,6 +227,139 @@ public final class JsonGateway {
         @Override
         public void onDisconnect() {
             call.cancel();
+        }
+    }
+
+    /** Sends the result of a gateway call as an HTTP response: a JSON object, or one line per message of a stream. */
+    private static final class HttpGatewayResponse implements GatewayResponse {
+        private static final String GRPC_CONTENT_TYPE = "Grpc-Metadata-Content-Type";
+
+        private final HttpServerExchange exchange;
+        private final boolean stream;
+        private @Nullable Message single;
+        private Runnable onSingleSent = () -> {};
+
+        HttpGatewayResponse(HttpServerExchange exchange, MethodDescriptor<?, ?> method) {
+            this.exchange = exchange;
+            this.stream = !method.getType().serverSendsOneMessage();
+        }
+
+        @Override
+        public void send(Message message, Runnable onSent) {
+            if (!stream) {
+                single = message;
+                onSingleSent = onSent;
+                return;
+            }
+            beginStream();
+            exchange.write(GatewayJson.result(message).writeByte('\n'));
+            onSent.run();
+        }
+
+        private void beginStream() {
+            if (!exchange.hasBegun()) {
+                exchange.startResponse(
+                        200, Map.of("Content-Type", CompleteHttpResponse.JSON, GRPC_CONTENT_TYPE, "application/grpc"));
+            }
+        }
+
+        @Override
+        public void refuse(Status status) {
+            exchange.respond(errorResponse(GatewayHttpStatus.of(status.getCode()), status));
+        }
+
+        @Override
+        public void close(Status status, String explanation) {
+            if (stream && status.isOk()) {
+                beginStream();
+                exchange.endResponse();
+            } else if (stream && exchange.hasBegun()) {
+                exchange.write(GatewayJson.streamError(status, explanation).writeByte('\n'));
+                exchange.endResponse();
+            } else if (status.isOk() && single != null) {
+                CompleteHttpResponse whole =
+                        jsonResponse(200, GatewayJson.message(single)).with(GRPC_CONTENT_TYPE, "application/grpc");
+                single = null;
+                exchange.respond(whole, onSingleSent);
+            } else {
+                single = null;
+                onSingleSent.run();
+                exchange.respond(callError(
+                        status.isOk() ? Status.INTERNAL.withDescription("no response") : status, explanation));
+            }
+        }
+
+        private CompleteHttpResponse callError(Status status, String explanation) {
+            ByteBuf body = stream
+                    ? GatewayJson.streamError(status, explanation).writeByte('\n')
+                    : GatewayJson.error(status, explanation);
+            return callError(status, body);
+        }
+
+        /** The response for an error before the call was made. */
+        static CompleteHttpResponse errorResponse(int httpStatus, Status status) {
+            return jsonResponse(httpStatus, GatewayJson.error(status));
+        }
+
+        private static CompleteHttpResponse callError(Status status, ByteBuf body) {
+            CompleteHttpResponse httpResponse = jsonResponse(GatewayHttpStatus.of(status.getCode()), body);
+            return status.getCode() == Status.Code.UNAUTHENTICATED
+                    ? httpResponse.with("WWW-Authenticate", GatewayJson.text(status))
+                    : httpResponse;
+        }
+
+        private static CompleteHttpResponse jsonResponse(int status, ByteBuf body) {
+            return CompleteHttpResponse.of(status, CompleteHttpResponse.JSON, body);
+        }
+
+        @Override
+        public boolean isWritable() {
+            return exchange.isWritable();
+        }
+    }
+
+    /** Converts the headers of an HTTP request to gRPC metadata. */
+    private static final class GrpcMetadataMapper {
+        private static final String METADATA_PREFIX = "grpc-metadata-";
+        private static final Pattern NAME = Pattern.compile("(?!grpc-)[0-9a-z_.-]+(?<!-bin)");
+        private static final Pattern VALUE = Pattern.compile("[ -~]*");
+        private static final String BEARER = "Bearer";
+
+        static Metadata of(HttpServerExchange exchange) {
+            RequestHead head = exchange.head();
+            Metadata headers = new Metadata();
+            for (Map.Entry<String, String> authorization :
+                    head.headersAfter(METADATA_PREFIX).entrySet()) {
+                put(headers, authorization.getKey(), authorization.getValue());
+            }
+            token(head).ifPresent(token -> put(headers, "authorization", token));
+            // Marks the call as coming from the gateway, where client certificates don't count.
+            put(headers, "grpcgateway-accept", head.header("Accept").orElse("*/*"));
+            put(headers, Authenticator.CLIENT_ADDRESS.name(), Authenticator.addressText(exchange.remoteAddress()));
+            return headers;
+        }
+
+        /** Reads the token. Browsers can't set headers for a WebSocket, except for its sub-protocols. */
+        private static Optional<String> token(RequestHead head) {
+            Optional<String> authorization = head.header("Authorization");
+            return authorization.isPresent()
+                    ? authorization
+                    : subprotocols(head)
+                            .filter(protocols -> protocols.startsWith(BEARER + ","))
+                            .map(protocols -> BEARER + " "
+                                    + protocols.substring(BEARER.length() + 1).strip());
+        }
+
+        private static Optional<String> subprotocols(RequestHead head) {
+            return head.header("Sec-WebSocket-Protocol");
+        }
+
+        private static void put(Metadata headers, String name, String value) {
+            if (NAME.matcher(name).matches() && VALUE.matcher(value).matches()) {
+                Metadata.Key<String> key = Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+                headers.discardAll(key);
+                headers.put(key, value);
+            }
         }
     }
 }

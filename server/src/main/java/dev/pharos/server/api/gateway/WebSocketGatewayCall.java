@@ -1,5 +1,7 @@
 package dev.pharos.server.api.gateway;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.protobuf.Message;
 import dev.pharos.server.api.gateway.GatewayCall.GatewayResponse;
 import dev.pharos.server.network.limits.ReceiveAccount;
@@ -29,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Incoming text frames are read as one sequence of JSON objects, regardless of frame boundaries; each response is
  * one text frame. The end of the call closes the WebSocket, and vice versa.
  */
-// A failed write shows as the end of the channel.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFrame> {
     private final GatewayCall.Settings settings;
     private final MethodDescriptor<Message, Message> method;
@@ -98,9 +98,9 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
      */
     private static void pong(ChannelHandlerContext ctx, ByteBuf content) {
         if (ctx.channel().isWritable()) {
-            ctx.writeAndFlush(new PongWebSocketFrame(content.retain()));
+            detach(ctx.writeAndFlush(new PongWebSocketFrame(content.retain())));
         } else {
-            ctx.close();
+            detach(ctx.close());
         }
     }
 
@@ -134,7 +134,7 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            ctx.close();
+            detach(ctx.close());
         }
     }
 
@@ -149,7 +149,7 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        ctx.close();
+        detach(ctx.close());
     }
 
     /** Sends the result of the call as WebSocket frames. */
@@ -180,7 +180,7 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
         }
 
         private void send(ByteBuf text) {
-            ctx.writeAndFlush(new TextWebSocketFrame(text));
+            detach(ctx.writeAndFlush(new TextWebSocketFrame(text)));
         }
 
         @Override

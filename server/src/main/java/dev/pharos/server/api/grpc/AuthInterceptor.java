@@ -1,5 +1,7 @@
 package dev.pharos.server.api.grpc;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.protobuf.Message;
 import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -36,7 +38,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -239,14 +240,14 @@ public final class AuthInterceptor implements ServerInterceptor {
             }
             isWaiting = true;
             call.charged().retain();
-            Future<?> unused = member.reads()
+            detach(member.reads()
                     .confirm()
                     .whenCompleteAsync(
                             (confirmed, failure) -> {
                                 call.charged().release();
                                 inOrder(() -> resume(request));
                             },
-                            loop);
+                            loop));
             return true;
         }
 

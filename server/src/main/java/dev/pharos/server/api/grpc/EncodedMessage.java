@@ -5,7 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 
 /** A gRPC response that encodes itself, once, without being built as a protobuf object. */
-public interface EncodedMessage extends Closeable {
+interface EncodedMessage extends Closeable {
     /** The exact number of bytes that {@link #writeTo} writes. */
     long sizeBytes();
 

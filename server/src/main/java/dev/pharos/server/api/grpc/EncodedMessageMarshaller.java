@@ -56,8 +56,8 @@ final class EncodedMessageMarshaller {
     }
 
     /**
-     * The input stream through which gRPC sends an encoded message. It is drained at once, or read in parts; then only one
-     * part is in memory at a time.
+     * The input stream through which gRPC sends an encoded message. It is drained at once, or read in parts; then only
+     * one part is in memory at a time.
      */
     static final class EncodedMessageStream extends InputStream implements KnownLength, Drainable {
         private static final int BUFFER_BYTES = 16 * 1024;

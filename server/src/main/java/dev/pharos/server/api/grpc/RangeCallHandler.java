@@ -174,9 +174,9 @@ public final class RangeCallHandler {
     }
 
     /**
-     * A {@code RangeResponse} that reads its pairs while it is being sent, so that they are never in memory all at once.
-     * Its size is announced before the content; if the content turns out longer or shorter, the response fails. Written
-     * once.
+     * A {@code RangeResponse} that reads its pairs while it is being sent, so that they are never in memory all at
+     * once. Its size is announced before the content; if the content turns out longer or shorter, the response fails.
+     * Written once.
      */
     static final class LargeRangeResponseMessage implements EncodedMessage.Chunked {
         private static final System.Logger LOG = System.getLogger(LargeRangeResponseMessage.class.getName());

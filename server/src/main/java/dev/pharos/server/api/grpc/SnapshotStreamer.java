@@ -45,7 +45,7 @@ public final class SnapshotStreamer implements AutoCloseable {
         return thread;
     });
 
-    public SnapshotStreamer(Supplier<Backup> backups) {
+    SnapshotStreamer(Supplier<Backup> backups) {
         this(backups, nanos -> {});
     }
 

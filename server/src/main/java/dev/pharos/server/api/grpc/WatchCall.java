@@ -2,11 +2,11 @@ package dev.pharos.server.api.grpc;
 
 import com.google.protobuf.CodedOutputStream;
 import dev.pharos.kvstore.failpoint.Failpoint;
+import dev.pharos.kvstore.watch.WatchMessage;
+import dev.pharos.kvstore.watch.WatchMessage.ResponseOrigin;
+import dev.pharos.kvstore.watch.WatchSink;
+import dev.pharos.kvstore.watch.WatchSpec;
 import dev.pharos.kvstore.watch.WatchStreamHandle;
-import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
-import dev.pharos.kvstore.watch.protocol.WatchMessage;
-import dev.pharos.kvstore.watch.protocol.WatchSink;
-import dev.pharos.kvstore.watch.protocol.WatchSpec;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.GoStatusText;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;

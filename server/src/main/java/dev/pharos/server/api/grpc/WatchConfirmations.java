@@ -1,5 +1,7 @@
 package dev.pharos.server.api.grpc;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.kvstore.proposal.LinearizableReads;
 import dev.pharos.kvstore.watch.WatchStreamHandle;
 import dev.pharos.wire.internal.CallHeaders;
@@ -53,7 +55,7 @@ public final class WatchConfirmations {
     private void confirmNext() {
         Set<WatchStreamHandle> turn = turns.get(Math.floorMod(ticks.getAndIncrement(), TURNS));
         if (!turn.isEmpty()) {
-            Future<?> unused = reads.confirm().thenRun(() -> turn.forEach(WatchStreamHandle::notifyProgress));
+            detach(reads.confirm().thenRun(() -> turn.forEach(WatchStreamHandle::notifyProgress)));
         }
     }
 }

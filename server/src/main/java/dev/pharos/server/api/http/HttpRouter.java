@@ -213,8 +213,6 @@ public final class HttpRouter implements RequestHandler {
 
     /** Writes the page {@code /debug/vars}: variables of the process, in the format of Go's {@code expvar} package. */
     private static final class DebugVars {
-        private DebugVars() {}
-
         /** Writes the variables. The command line contains only the program, because arguments may contain secrets. */
         static void write(OutputStream out) throws IOException {
             MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
@@ -235,7 +233,8 @@ public final class HttpRouter implements RequestHandler {
         }
 
         private static long descriptorLimit() {
-            return ManagementFactory.getOperatingSystemMXBean() instanceof com.sun.management.UnixOperatingSystemMXBean unix
+            return ManagementFactory.getOperatingSystemMXBean()
+                            instanceof com.sun.management.UnixOperatingSystemMXBean unix
                     ? unix.getMaxFileDescriptorCount()
                     : 0;
         }

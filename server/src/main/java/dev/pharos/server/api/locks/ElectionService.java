@@ -98,7 +98,10 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         /** Completes when the caller is elected. */
         CancellableResult<CampaignResponse> campaign(CampaignRequest request) {
             QueueEntry entry = new QueueEntry(
-                    new LockQueueKeys(request.getName()), request.getLease(), request.getValue(), ExistingValue.REPLACE);
+                    new LockQueueKeys(request.getName()),
+                    request.getLease(),
+                    request.getValue(),
+                    ExistingValue.REPLACE);
             return AcquisitionAttempt.start(client, entry).map(acquired -> toResponse(request, acquired));
         }
 

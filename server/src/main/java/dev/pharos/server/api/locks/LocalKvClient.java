@@ -1,7 +1,7 @@
 package dev.pharos.server.api.locks;
 
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
-import dev.pharos.kvstore.operations.TurnWaits;
+import dev.pharos.kvstore.operations.LockWaiters;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
@@ -38,7 +38,7 @@ public interface LocalKvClient {
      *
      * @return the header of the read that showed the key as the oldest
      */
-    CompletableFuture<ResponseHeader> awaitTurn(TurnWaits.Contender contender, Freshness freshness);
+    CompletableFuture<ResponseHeader> awaitTurn(LockWaiters.Contender contender, Freshness freshness);
 
     /** Deletes the keys of a lock's holder, and lets the next holder begin before that is committed. */
     CompletionStage<ReleaseResponse> release(ReleaseRequest request);

@@ -1,7 +1,7 @@
 package dev.pharos.server.api.locks;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.kvstore.operations.TurnWaits;
+import dev.pharos.kvstore.operations.LockWaiters;
 import dev.pharos.wire.internal.QueueMembership;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
@@ -61,8 +61,8 @@ record LockQueueKeys(ByteString name) {
                 .build();
     }
 
-    TurnWaits.Contender contender(QueuedKey key) {
-        return new TurnWaits.Contender(
+    LockWaiters.Contender contender(QueuedKey key) {
+        return new LockWaiters.Contender(
                 new QueueMembership(Bytes.fromByteString(name), List.of()),
                 Bytes.fromByteString(key.key()),
                 key.createRevision());

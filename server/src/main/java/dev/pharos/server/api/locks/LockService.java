@@ -57,8 +57,9 @@ public final class LockService extends LockGrpc.LockImplBase {
 
         /** Releases a lock. Succeeds even if the key doesn't exist. */
         CompletionStage<UnlockResponse> unlock(UnlockRequest request) {
-            return client.deleteRange(
-                            DeleteRangeRequest.newBuilder().setKey(request.getKey()).build())
+            return client.deleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(request.getKey())
+                            .build())
                     .thenApply(response -> UnlockResponse.newBuilder()
                             .setHeader(response.getHeader())
                             .build());

@@ -2,7 +2,7 @@ package dev.pharos.server.api.locks;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
-import dev.pharos.kvstore.operations.TurnWaits.Contender;
+import dev.pharos.kvstore.operations.LockWaiters.Contender;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.QueueMembership;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;

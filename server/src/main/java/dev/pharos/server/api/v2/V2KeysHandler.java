@@ -1,5 +1,7 @@
 package dev.pharos.server.api.v2;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.V2Operations;
@@ -23,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -315,7 +316,7 @@ final class V2KeysHandler implements V2Api.Handler {
                 shared = new SharedEncoding(event.index(), encode(event, call, Tenant.SERVER));
                 lastEncoded = shared;
             }
-            Future<?> unused = shared.result()
+            detach(shared.result()
                     .whenCompleteAsync(
                             (encoded, failure) -> {
                                 if (failure == null) {
@@ -324,7 +325,7 @@ final class V2KeysHandler implements V2Api.Handler {
                                     end();
                                 }
                             },
-                            call.exchange().executor());
+                            call.exchange().executor()));
         }
 
         void end() {

@@ -291,20 +291,19 @@ public final class AutoJoin {
     }
 
     /**
-     * Proves that the advertised peer URLs lead to this process, before the member has an ID or serves anything. It listens
-     * at the peer addresses for a moment, and sends a random token to each advertised URL.
+     * Proves that the advertised peer URLs lead to this process, before the member has an ID or serves anything. It
+     * listens at the peer addresses for a moment, and sends a random token to each advertised URL.
      *
-     * <p>An answer at a URL, or the lack of one, would prove nothing: the URL may be that of another member, which may be
-     * running or stopped.
+     * <p>An answer at a URL, or the lack of one, would prove nothing: the URL may be that of another member, which may
+     * be running or stopped.
      */
     private static final class PeerUrlProbe {
         private static final Duration TIMEOUT = Duration.ofSeconds(2);
         private static final int ACCEPT_MILLIS = 20;
 
-        private PeerUrlProbe() {}
-
         /**
-         * Says which advertised URL doesn't lead here, and why; empty if all do. Blocks for some seconds at most per URL.
+         * Says which advertised URL doesn't lead here, and why; empty if all do. Blocks for some seconds at most per
+         * URL.
          *
          * @throws ServerStartException if this process can't listen at its peer addresses
          */
@@ -333,7 +332,8 @@ public final class AutoJoin {
                 return listener;
             } catch (IOException failure) {
                 throw new ServerStartException(
-                        "cannot listen at " + url + ": " + failure.getMessage() + "; check --listen-peer-urls", failure);
+                        "cannot listen at " + url + ": " + failure.getMessage() + "; check --listen-peer-urls",
+                        failure);
             }
         }
 

@@ -96,8 +96,8 @@ final class TokenDiscovery implements AutoCloseable {
     }
 
     /**
-     * Client for the discovery service, an etcd cluster that holds the founders' names. Tries its endpoints in turn until
-     * one answers.
+     * Client for the discovery service, an etcd cluster that holds the founders' names. Tries its endpoints in turn
+     * until one answers.
      */
     private static final class DiscoveryKvClient implements AutoCloseable {
 
@@ -128,8 +128,9 @@ final class TokenDiscovery implements AutoCloseable {
         }
 
         List<KeyValue> get(String key) throws InterruptedException {
-            RangeRequest request =
-                    RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+            RangeRequest request = RangeRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8(key))
+                    .build();
             return call(kv -> kv.range(request)).getKvsList();
         }
 

@@ -1,5 +1,7 @@
 package dev.pharos.server.cluster.leader;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.proposal.AutoCompactor;
@@ -66,9 +68,9 @@ public final class AutoCompactionTask {
 
     private void compact(long revision) {
         log.info("starting auto compaction").with("revision", revision).write();
-        Future<?> unused = member.ownWrites()
+        detach(member.ownWrites()
                 .compact(revision)
-                .whenComplete((done, failure) -> timer.execute(() -> onCompacted(revision, failure)));
+                .whenComplete((done, failure) -> timer.execute(() -> onCompacted(revision, failure))));
     }
 
     private void onCompacted(long revision, @Nullable Throwable failure) {

@@ -121,7 +121,8 @@ final class CompactHashCheck implements CorruptionCheck {
                 }
             }
             if (membersByHash.size() == 1) {
-                return new CompactHashComparison(compared == responses.size() ? Result.EQUAL : Result.INCOMPLETE, Set.of());
+                return new CompactHashComparison(
+                        compared == responses.size() ? Result.EQUAL : Result.INCOMPLETE, Set.of());
             }
             return new CompactHashComparison(Result.DIFFERENT, outsideMajority(membersByHash, responses.size() + 1));
         }

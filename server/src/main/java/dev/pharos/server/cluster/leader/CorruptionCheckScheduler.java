@@ -109,15 +109,16 @@ public final class CorruptionCheckScheduler implements AutoCloseable {
             List<PeerHashResult> responses = peerHashes.collect(before.revision());
             member.reads().confirm().join();
             KeyValueHash after = member.store().hash().hashKv(0);
-            PeriodicHashComparison.of(member.memberId(), before, responses, after).ifPresent(mismatch -> {
-                log.warn(mismatch.reason())
-                        .with("leader-revision", after.revision())
-                        .with("leader-compact-revision", after.compactRevision())
-                        .with("leader-hash", Integer.toUnsignedLong(before.hash()))
-                        .with("follower-peer-id", Long.toHexString(mismatch.suspect()))
-                        .write();
-                alarm.raise(mismatch.suspect());
-            });
+            PeriodicHashComparison.of(member.memberId(), before, responses, after)
+                    .ifPresent(mismatch -> {
+                        log.warn(mismatch.reason())
+                                .with("leader-revision", after.revision())
+                                .with("leader-compact-revision", after.compactRevision())
+                                .with("leader-hash", Integer.toUnsignedLong(before.hash()))
+                                .with("follower-peer-id", Long.toHexString(mismatch.suspect()))
+                                .write();
+                        alarm.raise(mismatch.suspect());
+                    });
             long checked = responses.stream()
                     .filter(response -> response.hash().isPresent())
                     .count();
@@ -152,7 +153,8 @@ public final class CorruptionCheckScheduler implements AutoCloseable {
                         .or(() -> response.isComparableAndDiffersFrom(before)
                                 ? Optional.of("same compact revision then hashes must match")
                                 : Optional.empty())
-                        .map(reason -> new PeriodicHashComparison(response.peer().id(), reason));
+                        .map(reason ->
+                                new PeriodicHashComparison(response.peer().id(), reason));
                 if (mismatch.isPresent()) {
                     return mismatch;
                 }

@@ -26,13 +26,13 @@ public final class HeartbeatDelayDetector implements Transport {
     private final Map<Long, SentHeartbeat> lastHeartbeats = new ConcurrentHashMap<>();
 
     /** Called for each late heartbeat with the time beyond the limit. */
-    public interface DelayListener {
+    interface DelayListener {
         void onDelayed(long to, Duration exceeded);
     }
 
     private record SentHeartbeat(long term, long nanos) {}
 
-    public HeartbeatDelayDetector(
+    HeartbeatDelayDetector(
             Transport network, Duration heartbeatInterval, LongSupplier nanoClock, DelayListener listener) {
         this.network = network;
         this.timeoutNanos = heartbeatInterval.toNanos() * MAX_INTERVALS;

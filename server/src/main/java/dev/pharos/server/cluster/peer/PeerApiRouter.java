@@ -96,7 +96,8 @@ public final class PeerApiRouter implements RequestHandler {
                     ? CompleteHttpResponse.of(200, "text/plain", isUnderWay.toString())
                     : CompleteHttpResponse.error(
                             500,
-                            "failed linearized read: " + CompletionCause.of(failure).getMessage());
+                            "failed linearized read: "
+                                    + CompletionCause.of(failure).getMessage());
         }
     }
 }

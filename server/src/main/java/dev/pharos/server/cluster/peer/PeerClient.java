@@ -52,9 +52,9 @@ public final class PeerClient implements AutoCloseable {
     public static final String REPORT_PATH = "/members/report";
 
     public static final String USAGE_PATH = "/members/usage/";
-    public static final String WATCHED_PATH = "/members/watched";
+    static final String WATCHED_PATH = "/members/watched";
 
-    public static final String RENEWALS_PATH = "/members/renewals";
+    static final String RENEWALS_PATH = "/members/renewals";
 
     private static final String PROTOBUF = "application/protobuf";
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
@@ -363,9 +363,12 @@ public final class PeerClient implements AutoCloseable {
         static PeerHashResponse read(JsonElement body) {
             JsonObject json = body.getAsJsonObject();
             JsonElement header = json.get("header");
-            JsonElement revision = header == null ? null : header.getAsJsonObject().get("revision");
+            JsonElement revision =
+                    header == null ? null : header.getAsJsonObject().get("revision");
             return new PeerHashResponse(
-                    number(json, "hash"), number(json, "compact_revision"), revision == null ? 0 : revision.getAsLong());
+                    number(json, "hash"),
+                    number(json, "compact_revision"),
+                    revision == null ? 0 : revision.getAsLong());
         }
 
         private static long number(JsonObject json, String name) {

@@ -2,6 +2,7 @@ package dev.pharos.server.cluster.peer;
 
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
+import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.transport.Inbox;
 import dev.pharos.raft.transport.Transport;
 import dev.pharos.server.cluster.peer.connection.DeferredInbox;
@@ -13,6 +14,9 @@ import dev.pharos.server.cluster.peer.connection.PeerDialer;
 import dev.pharos.server.cluster.peer.connection.PeerListener;
 import dev.pharos.server.cluster.peer.connection.PeerUrl;
 import dev.pharos.server.network.http.RequestHandler;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -174,5 +178,47 @@ public final class PeerNetwork implements Transport, AutoCloseable {
                 return thread;
             };
         }
+    }
+
+    /** Port: provides the snapshots for other members. */
+    @FunctionalInterface
+    public interface SnapshotSource {
+        /** Opens a snapshot of the current state. May block. */
+        OutgoingSnapshot open() throws IOException;
+    }
+
+    /** Port: stores the snapshots that other members send. */
+    @FunctionalInterface
+    public interface SnapshotSink {
+        /** Prepares to receive a snapshot. Several may be received at the same time. May block. */
+        IncomingSnapshot begin(Snapshot snapshot) throws IOException;
+    }
+
+    /** A snapshot that is being received from another member. Used by one thread at a time, which may block. */
+    public interface IncomingSnapshot {
+        /** Writes the next chunk of the body; the buffer is reused afterwards. */
+        void write(ByteBuffer chunk) throws IOException;
+
+        /** Completes the snapshot after the whole body: when this returns, the snapshot survives a crash. */
+        void complete() throws IOException;
+
+        /** Deletes everything that was received. Called once, instead of {@link #complete} or after it has failed. */
+        void abort();
+    }
+
+    /** A snapshot that is being sent to another member. Used by one thread, which may block. */
+    public interface OutgoingSnapshot extends AutoCloseable {
+        /** Describes exactly what the body contains, which may be newer than the requested snapshot. */
+        Snapshot snapshot();
+
+        /** The size of the body. */
+        long sizeBytes();
+
+        /** Writes the body, once. */
+        void writeTo(OutputStream out) throws IOException;
+
+        /** Releases the snapshot, whether it was sent or not. */
+        @Override
+        void close();
     }
 }

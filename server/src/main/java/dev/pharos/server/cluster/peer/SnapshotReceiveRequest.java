@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import dev.pharos.raft.codec.MalformedRecordException;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
+import dev.pharos.server.cluster.peer.PeerNetwork.IncomingSnapshot;
 import dev.pharos.server.cluster.peer.connection.PeerListener;
 import dev.pharos.server.cluster.peer.connection.SnapshotHeaderCodec;
 import dev.pharos.server.network.http.CompleteHttpResponse;

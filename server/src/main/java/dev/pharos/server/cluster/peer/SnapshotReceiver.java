@@ -1,5 +1,6 @@
 package dev.pharos.server.cluster.peer;
 
+import dev.pharos.server.cluster.peer.PeerNetwork.SnapshotSink;
 import dev.pharos.server.cluster.peer.connection.PeerConnectionContext;
 import dev.pharos.server.network.http.HttpServerExchange;
 import java.util.HashMap;

@@ -3,6 +3,8 @@ package dev.pharos.server.cluster.peer;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.transport.Transport.SnapshotDelivery;
 import dev.pharos.server.cluster.peer.PeerNetwork.DaemonThreadFactory;
+import dev.pharos.server.cluster.peer.PeerNetwork.OutgoingSnapshot;
+import dev.pharos.server.cluster.peer.PeerNetwork.SnapshotSource;
 import dev.pharos.server.cluster.peer.connection.PeerConnectionContext;
 import dev.pharos.server.cluster.peer.connection.PeerConnections;
 import dev.pharos.server.cluster.peer.connection.PeerListener;

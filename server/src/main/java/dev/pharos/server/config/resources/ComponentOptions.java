@@ -6,7 +6,7 @@ import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.proposal.Proposer;
-import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
+import dev.pharos.kvstore.watch.WatchHubOptions;
 import dev.pharos.server.config.CompactionOptions;
 import dev.pharos.server.config.FeatureGates.FeatureGate;
 import dev.pharos.server.config.ServerOptions;

@@ -11,7 +11,7 @@ import java.lang.management.ManagementFactory;
  * @param limit the limit of open files of the process
  * @param processors the number of event loops, which need some files each
  */
-public record FileBudget(long limit, int processors) {
+record FileBudget(long limit, int processors) {
     /** The program with its libraries, the WAL, connections to other members, and a reserve. */
     private static final int BASE_FILES = 160;
 
@@ -26,7 +26,7 @@ public record FileBudget(long limit, int processors) {
      *
      * @throws ServerStartException if the limit is too low for a member with clients
      */
-    public static FileBudget ofThisProcess() {
+    static FileBudget ofThisProcess() {
         long limit = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                 : Long.MAX_VALUE;

@@ -58,7 +58,7 @@ public final class MemberMemoryPlan {
      * @param maxMessageBytes the largest message that a client may send
      * @throws ServerStartException if the heap is too small for a member under load
      */
-    public MemberMemoryPlan(int maxMessageBytes) {
+    MemberMemoryPlan(int maxMessageBytes) {
         this(HeapBudget.heapBytes(), maxMessageBytes);
     }
 

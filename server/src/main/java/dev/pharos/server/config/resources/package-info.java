@@ -1,6 +1,6 @@
 /**
- * Resource limits of the process and how they are divided: heap, open files, threads. {@link
- * dev.pharos.server.config.resources.ComponentOptions} derives the options of each component from those of the server.
+ * Resource limits of the process and how they are divided: heap, open files, threads. {@link ComponentOptions} derives
+ * the options of each component from those of the server.
  *
  * <p>Threads: the starting thread; budgets and options are immutable.
  */

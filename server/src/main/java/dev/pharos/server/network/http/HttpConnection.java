@@ -1,5 +1,7 @@
 package dev.pharos.server.network.http;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.runtime.budget.InvalidRequestThrottle;
 import dev.pharos.server.network.http.HttpServerExchange.ProtocolUpgrade;
 import dev.pharos.server.network.limits.ConnectionActivity;
@@ -8,7 +10,6 @@ import dev.pharos.server.network.limits.ReceiveBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -42,8 +43,6 @@ import org.jspecify.annotations.Nullable;
  * Handles one HTTP/1.1 connection. Requests are processed one after the other: the next one starts when the previous
  * one has been read and its response sent. Owned by the event loop of the channel.
  */
-// A failed write shows as the end of the channel.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class HttpConnection extends ChannelDuplexHandler {
     private static final System.Logger LOG = System.getLogger(HttpConnection.class.getName());
     private static final int MAX_LINE_BYTES = 16 * 1024;
@@ -134,7 +133,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     /** Called when all available data is decoded. */
     private void onAllDecoded(ChannelHandlerContext ctx) {
         if (lingering && decoder.discardedBytes() > MAX_LINGER_BYTES) {
-            ctx.close();
+            detach(ctx.close());
         }
         if (lingering || account == null) {
             return;
@@ -218,7 +217,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
                 throttled = false;
                 advance(ctx);
             };
-            ctx.executor().schedule(resume, nanos, TimeUnit.NANOSECONDS);
+            detach(ctx.executor().schedule(resume, nanos, TimeUnit.NANOSECONDS));
         }
     }
 
@@ -260,7 +259,8 @@ public final class HttpConnection extends ChannelDuplexHandler {
                 // The client may or may not send the body now, so the next request can't be found reliably.
                 started.disableKeepAlive();
             } else {
-                ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+                detach(ctx.writeAndFlush(
+                        new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE)));
             }
         }
     }
@@ -316,7 +316,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
             broken.reportDisconnect();
         }
         if (broken == null || !broken.hasBegun()) {
-            ctx.write(refusal(text));
+            detach(ctx.write(refusal(text)));
         }
         linger(ctx);
     }
@@ -347,7 +347,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         }
         ctx.channel().config().setAutoRead(true);
         ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> ((DuplexChannel) ctx.channel()).shutdownOutput());
-        ctx.executor().schedule((Runnable) ctx::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+        detach(ctx.executor().schedule((Runnable) ctx::close, LINGER_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     private void regulateReading(ChannelHandlerContext ctx) {
@@ -376,23 +376,23 @@ public final class HttpConnection extends ChannelDuplexHandler {
         } else if (event instanceof IdleStateEvent) {
             idleSeconds += STALLED_SECONDS;
             if (idleSeconds >= (exchange == null ? IDLE_SECONDS : STALLED_SECONDS) && isIdle()) {
-                ctx.close();
+                detach(ctx.close());
             }
         }
     }
 
     private void onInputEnd(ChannelHandlerContext ctx) {
         if (lingering) {
-            ctx.close();
+            detach(ctx.close());
             return;
         }
         advance(ctx);
         if (exchange != null && !exchange.isBodyRead() && decoder.undecodedBytes() == 0) {
             // The rest of the body will never arrive.
             exchange.reportDisconnect();
-            ctx.close();
+            detach(ctx.close());
         } else if (decoder.undecodedBytes() > 0) {
-            ctx.executor().schedule((Runnable) ctx::close, LAST_ANSWERS_MILLIS, TimeUnit.MILLISECONDS);
+            detach(ctx.executor().schedule((Runnable) ctx::close, LAST_ANSWERS_MILLIS, TimeUnit.MILLISECONDS));
         }
     }
 
@@ -415,7 +415,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         closing = true;
         if (exchange == null) {
-            ctx.close(promise);
+            detach(ctx.close(promise));
         } else {
             exchange.disableKeepAlive();
             ctx.channel().closeFuture().addListener(closed -> promise.trySuccess());
@@ -443,7 +443,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         LOG.log(System.Logger.Level.DEBUG, "an HTTP connection failed", cause);
-        ctx.close();
+        detach(ctx.close());
     }
 
     /** The operations that the current exchange may call. */
@@ -489,7 +489,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         @Override
         public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) throws Exception {
             if (message instanceof ByteBuf) {
-                ChannelFuture unused = ctx.write(message, promise);
+                detach(ctx.write(message, promise));
             } else {
                 super.write(ctx, message, promise);
             }

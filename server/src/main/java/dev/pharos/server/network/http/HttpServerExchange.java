@@ -1,5 +1,7 @@
 package dev.pharos.server.network.http;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.server.network.limits.ReceiveBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -35,8 +37,6 @@ import javax.net.ssl.SSLSession;
  * One HTTP request and its response. Owned by the event loop of the connection; only {@link #respond} may be called on
  * any thread.
  */
-// A failed write shows as the end of the channel.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class HttpServerExchange {
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
@@ -176,7 +176,7 @@ public final class HttpServerExchange {
         if (copiedBytes == bodyBytes) {
             body.release();
         } else {
-            ctx.write(last);
+            detach(ctx.write(last));
             last = body;
         }
         started = true;
@@ -203,7 +203,7 @@ public final class HttpServerExchange {
             keepAlive = false;
             response.headers().set(CONNECTION, "close");
         }
-        ctx.writeAndFlush(response);
+        detach(ctx.writeAndFlush(response));
     }
 
     public boolean hasBegun() {
@@ -218,7 +218,7 @@ public final class HttpServerExchange {
         if (ended || head.method().equals("HEAD")) {
             piece.release();
         } else {
-            ctx.writeAndFlush(new DefaultHttpContent(piece));
+            detach(ctx.writeAndFlush(new DefaultHttpContent(piece)));
         }
     }
 
@@ -244,7 +244,7 @@ public final class HttpServerExchange {
     public void endResponse() {
         if (!ended) {
             ended = true;
-            ctx.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+            detach(ctx.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));
             connection.onResponseEnded();
         }
     }
@@ -252,7 +252,7 @@ public final class HttpServerExchange {
     /** Aborts the response by closing the connection, so that the client notices that it is incomplete. */
     public void abort() {
         ended = true;
-        ctx.close();
+        detach(ctx.close());
     }
 
     /** Stops reading the body until {@link #resumeBody}. Data that was already read is still delivered. */

@@ -1,7 +1,7 @@
 /**
- * A small HTTP/1.1 server on Netty. {@link dev.pharos.server.network.http.HttpConnection} reads the requests of a
- * connection one after the other and passes each as an {@link dev.pharos.server.network.http.HttpServerExchange} to a
- * {@link dev.pharos.server.network.http.RequestHandler}, which responds immediately, later or in parts.
+ * A small HTTP/1.1 server on Netty. {@link HttpConnection} reads the requests of a connection one after the other and
+ * passes each as an {@link HttpServerExchange} to a {@link RequestHandler}, which responds immediately, later or in
+ * parts.
  *
  * <pre>
  *   request head --- RequestHandler ---> ExchangeListener (parts of the body, its end, client gone)

@@ -1,5 +1,7 @@
 package dev.pharos.server.network.tls;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.server.network.limits.ConnectionActivity;
 import dev.pharos.server.network.limits.ReceiveAccount;
 import dev.pharos.server.network.limits.ReceiveBudget;
@@ -26,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param budget memory for incomplete handshakes and records
  */
-// The pipeline shows that a channel is closed.
-@SuppressWarnings("FutureReturnValueIgnored")
 public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget budget) {
     /** The content type of the first record of every TLS connection (RFC 8446, 5.1). */
     private static final int HANDSHAKE_RECORD = 22;
@@ -88,7 +88,7 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
                 bytes.release();
                 context.reportRejection(
                         ctx.channel(), "tls: first record does not look like a TLS handshake; use https://");
-                ctx.close();
+                detach(ctx.close());
                 return;
             }
             ctx.pipeline().remove(this);
@@ -188,7 +188,7 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            ctx.close();
+            detach(ctx.close());
         }
     }
 }

@@ -269,7 +269,9 @@ public final class TlsContext implements AutoCloseable {
         }
     }
 
-    /** Gives each handshake the certificate and the key that are in the files at that moment. May block. Thread-safe. */
+    /**
+     * Gives each handshake the certificate and the key that are in the files at that moment. May block. Thread-safe.
+     */
     private static final class CertificateSelector extends X509ExtendedKeyManager {
         private static final String ALIAS = "member";
 
@@ -332,8 +334,8 @@ public final class TlsContext implements AutoCloseable {
     }
 
     /**
-     * Verifies the certificate of the other side against the current files: its CA, its validity, the revocation lists and
-     * the allowed names. May block. Thread-safe.
+     * Verifies the certificate of the other side against the current files: its CA, its validity, the revocation lists
+     * and the allowed names. May block. Thread-safe.
      */
     private static final class CertificateVerifier extends X509ExtendedTrustManager {
         private final TlsFiles options;
@@ -353,7 +355,8 @@ public final class TlsContext implements AutoCloseable {
         }
 
         @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws CertificateException {
             verify(chain, trust -> {
                 trust.checkClientTrusted(chain, type, engine);
                 if (caller != null
@@ -367,7 +370,8 @@ public final class TlsContext implements AutoCloseable {
         }
 
         @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
             throw withoutEngine();
         }
 
@@ -378,14 +382,16 @@ public final class TlsContext implements AutoCloseable {
 
         /** Members with generated certificates have no common CA, so they encrypt without verifying each other. */
         @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws CertificateException {
             if (!options.selfSigned()) {
                 verify(chain, trust -> trust.checkServerTrusted(chain, type, engine));
             }
         }
 
         @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
             throw withoutEngine();
         }
 
@@ -436,7 +442,8 @@ public final class TlsContext implements AutoCloseable {
         }
 
         private static void checkAllowedNames(X509Certificate leaf, TlsCallers allowed) throws CertificateException {
-            if (!allowed.commonNames().isEmpty() && !allowed.commonNames().contains(CertificateNames.commonName(leaf))) {
+            if (!allowed.commonNames().isEmpty()
+                    && !allowed.commonNames().contains(CertificateNames.commonName(leaf))) {
                 throw new CertificateException("its common name is not one of the allowed " + allowed.commonNames());
             }
             for (String host : allowed.hostNames()) {

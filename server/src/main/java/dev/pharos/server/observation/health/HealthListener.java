@@ -2,18 +2,6 @@ package dev.pharos.server.observation.health;
 
 /** Receives the results of health checks, for metrics. Called on any thread; must not block. */
 public interface HealthListener {
-    /** Ignores all results. */
-    HealthListener IGNORING = new HealthListener() {
-        @Override
-        public void onHealthResponse(Outcome outcome) {
-            // Nothing to do.
-        }
-
-        @Override
-        public void onCheck(String type, String name, Outcome outcome) {
-            // Nothing to do.
-        }
-    };
 
     /** The result of a check. */
     enum Outcome {

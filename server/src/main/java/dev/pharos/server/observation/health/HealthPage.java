@@ -6,6 +6,7 @@ import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.http.RequestHead.QueryParameters;
 import dev.pharos.server.network.http.json.ProtobufJsonWriter;
+import dev.pharos.server.observation.health.MemberHealthSource.HealthCheckErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -5,6 +5,7 @@ import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.http.RequestHead.QueryParameters;
+import dev.pharos.server.observation.health.MemberHealthSource.HealthCheckErrors;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -102,12 +103,14 @@ public final class ProbeHandlers {
         private static final ProbeCheck LINEARIZABLE_READ =
                 new ProbeCheck("linearizable_read", member -> HealthCheckErrors.of(member::linearizableRead));
         private static final ProbeCheck DATA_CORRUPTION = new ProbeCheck(
-                "data_corruption", member -> completed(member.alarms().contains("CORRUPT"), "alarm activated: CORRUPT"));
+                "data_corruption",
+                member -> completed(member.alarms().contains("CORRUPT"), "alarm activated: CORRUPT"));
         private static final ProbeCheck NON_LEARNER =
                 new ProbeCheck("non_learner", member -> completed(member.isLearner(), "not supported for learner"));
 
         static final List<ProbeCheck> LIVEZ = List.of(SERIALIZABLE_READ);
-        static final List<ProbeCheck> READYZ = List.of(DATA_CORRUPTION, SERIALIZABLE_READ, LINEARIZABLE_READ, NON_LEARNER);
+        static final List<ProbeCheck> READYZ =
+                List.of(DATA_CORRUPTION, SERIALIZABLE_READ, LINEARIZABLE_READ, NON_LEARNER);
 
         private static CompletionStage<Optional<String>> completed(boolean failed, String error) {
             return CompletableFuture.completedFuture(failed ? Optional.of(error) : Optional.empty());

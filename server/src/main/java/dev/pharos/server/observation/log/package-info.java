@@ -1,6 +1,6 @@
 /**
- * The server's log: {@link dev.pharos.server.observation.log.ServerLog} writes etcd's two log formats, and {@link
- * dev.pharos.server.observation.log.JulBridge} redirects the messages of libraries to it.
+ * The server's log: {@link ServerLog} writes etcd's two log formats, and {@link JulBridge} redirects the messages of
+ * libraries to it.
  *
  * <pre>
  *  any thread ---> LogEntry (encodes) ---> LogLineQueue (bounded; drops and counts lines when full)

@@ -1,10 +1,5 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.Counter;
-import dev.pharos.server.observation.metrics.instrument.Gauge;
-import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
-
 /** Metrics of incoming connections and their limits. etcd has no metrics for this, so the names are our own. */
 public final class ConnectionMetrics {
     private final LabelledMetric<Gauge> open;

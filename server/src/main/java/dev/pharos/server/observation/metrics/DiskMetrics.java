@@ -1,17 +1,14 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.Buckets;
-import dev.pharos.server.observation.metrics.instrument.Gauge;
-import dev.pharos.server.observation.metrics.instrument.Histogram;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
+import dev.pharos.server.observation.metrics.Histogram.Buckets;
 
 /** Metrics of disk operations: the write-ahead log, the store and snapshots. Histograms are in seconds. */
 public final class DiskMetrics {
     public final Histogram logSync;
-    public final Histogram logWrite;
+    final Histogram logWrite;
 
     /** Bytes written to the write-ahead log. */
-    public final Gauge logBytes;
+    final Gauge logBytes;
 
     /** Committing a batch to the store. */
     public final Histogram commit;
@@ -33,8 +30,8 @@ public final class DiskMetrics {
     public final Gauge restorableUntil;
 
     public final Histogram snapshotRecordSync;
-    public final Histogram snapshotDbSync;
-    public final Histogram snapshotDbSave;
+    final Histogram snapshotDbSync;
+    final Histogram snapshotDbSave;
     public final Histogram snapshotRecordSave;
 
     DiskMetrics(MetricRegistry registry) {

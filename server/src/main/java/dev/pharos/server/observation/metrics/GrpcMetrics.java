@@ -1,11 +1,7 @@
 package dev.pharos.server.observation.metrics;
 
 import dev.pharos.server.config.ServerOptions.HttpOptions.MetricsDetail;
-import dev.pharos.server.observation.metrics.instrument.Buckets;
-import dev.pharos.server.observation.metrics.instrument.Counter;
-import dev.pharos.server.observation.metrics.instrument.Histogram;
-import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
+import dev.pharos.server.observation.metrics.Histogram.Buckets;
 import dev.pharos.wire.internal.GoStatusText;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
@@ -331,7 +327,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
         /** The requests of a period, with the median and the 99th percentile of their durations; 0 without requests. */
         public record Period(long requests, long medianNanos, long p99Nanos) {}
 
-        public void record(long nanos) {
+        void record(long nanos) {
             counts[bucketOf(Math.max(BUCKETS_PER_DOUBLING, Math.min(MAX_NANOS, nanos)))].increment();
         }
 
@@ -342,7 +338,8 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
 
         /** Returns the requests since the last call. */
         public Period endPeriod() {
-            long[] period = Arrays.stream(counts).mapToLong(LongAdder::sumThenReset).toArray();
+            long[] period =
+                    Arrays.stream(counts).mapToLong(LongAdder::sumThenReset).toArray();
             long requests = Arrays.stream(period).sum();
             return requests == 0
                     ? new Period(0, 0, 0)

@@ -1,9 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.Counter;
-import dev.pharos.server.observation.metrics.instrument.Gauge;
-import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
+import dev.pharos.server.observation.metrics.RequestMetrics.CallOutcome;
 
 /** Metrics of the health endpoints {@code /health}, {@code /livez} and {@code /readyz}. */
 public final class HealthMetrics {

@@ -1,10 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.Buckets;
-import dev.pharos.server.observation.metrics.instrument.Counter;
-import dev.pharos.server.observation.metrics.instrument.Gauge;
-import dev.pharos.server.observation.metrics.instrument.Histogram;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
+import dev.pharos.server.observation.metrics.Histogram.Buckets;
 
 /** Metrics of leases. */
 public final class LeaseMetrics {

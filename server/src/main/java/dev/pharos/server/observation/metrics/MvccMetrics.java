@@ -1,10 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.Buckets;
-import dev.pharos.server.observation.metrics.instrument.Counter;
-import dev.pharos.server.observation.metrics.instrument.Gauge;
-import dev.pharos.server.observation.metrics.instrument.Histogram;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
+import dev.pharos.server.observation.metrics.Histogram.Buckets;
 
 /** Metrics of the MVCC store. */
 public final class MvccMetrics {
@@ -28,7 +24,7 @@ public final class MvccMetrics {
     public final Gauge dbTotalSize;
 
     public final Gauge dbTotalSizeInUse;
-    public final Gauge openReadTransactions;
+    final Gauge openReadTransactions;
     public final Histogram hashDuration;
     public final Histogram hashRevDuration;
     public final Counter compactedRevisions;

@@ -1,11 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.Buckets;
-import dev.pharos.server.observation.metrics.instrument.Counter;
-import dev.pharos.server.observation.metrics.instrument.Gauge;
-import dev.pharos.server.observation.metrics.instrument.Histogram;
-import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
+import dev.pharos.server.observation.metrics.Histogram.Buckets;
 
 /** Metrics of the traffic between members. The labels are member IDs in hexadecimal. */
 public final class NetworkMetrics {

@@ -1,6 +1,5 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
 import java.util.List;
 
 /**

@@ -1,10 +1,5 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.Counter;
-import dev.pharos.server.observation.metrics.instrument.Gauge;
-import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
-
 /** Metrics of what applications keep in the store: services, links and locks. All members have the same values. */
 public final class RegistryMetrics {
     public final LabelledMetric<Gauge> instances;

@@ -1,10 +1,5 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.Counter;
-import dev.pharos.server.observation.metrics.instrument.Histogram;
-import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
-
 /** Metrics of the duration of requests and of their application to the store. */
 public final class RequestMetrics {
     private static final String API = "v3";
@@ -58,5 +53,16 @@ public final class RequestMetrics {
         return new Times(
                 requestDurations.with(type, CallOutcome.SUCCESS.label()),
                 requestDurations.with(type, CallOutcome.FAILURE.label()));
+    }
+
+    /** Success or failure of an operation, for metrics that don't distinguish more. */
+    public enum CallOutcome {
+        SUCCESS,
+        FAILURE;
+
+        /** The value of the label {@code success}. */
+        String label() {
+            return this == SUCCESS ? "true" : "false";
+        }
     }
 }

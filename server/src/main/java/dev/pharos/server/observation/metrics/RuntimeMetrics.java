@@ -1,6 +1,5 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;

@@ -1,10 +1,5 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.Counter;
-import dev.pharos.server.observation.metrics.instrument.Gauge;
-import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
-
 /** Metrics of TLS and the audit log. etcd has none, so the names are our own. */
 public final class SecurityMetrics {
     public final LabelledMetric<Gauge> certificateExpiry;

@@ -2,9 +2,6 @@ package dev.pharos.server.observation.metrics;
 
 import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.runtime.process.BuildInfo;
-import dev.pharos.server.observation.metrics.instrument.Gauge;
-import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
 import dev.pharos.server.config.ServerOptions.HttpOptions.MetricsDetail;
-import dev.pharos.server.observation.metrics.instrument.Counter;
-import dev.pharos.server.observation.metrics.instrument.Gauge;
-import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -13,8 +9,6 @@ import java.nio.charset.StandardCharsets;
 
 /** All metrics of one server, in one group per subject. Thread-safe. */
 public final class ServerMetrics {
-    /** The content type of {@link #write}. */
-    public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final MetricRegistry registry = new MetricRegistry();
     private final ServerInfoMetrics identity = new ServerInfoMetrics(registry);

@@ -1,6 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.Buckets;
+import dev.pharos.server.observation.metrics.Histogram.Buckets;
 
 /** Histogram buckets that several metrics share. */
 final class StandardBuckets {

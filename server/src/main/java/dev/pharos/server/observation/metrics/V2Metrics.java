@@ -1,9 +1,5 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.Gauge;
-import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
-
 /** The metrics of the v2 store. The store counts by itself, so each of them reads its value from a source. */
 public final class V2Metrics {
 

@@ -1,11 +1,5 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.instrument.Counter;
-import dev.pharos.server.observation.metrics.instrument.Gauge;
-import dev.pharos.server.observation.metrics.instrument.Histogram;
-import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
-import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
-
 /** Metrics of watch streams and watchers, and of broken client streams. */
 public final class WatchMetrics {
     public final Gauge streams;
@@ -18,21 +12,21 @@ public final class WatchMetrics {
     public final Counter events;
 
     /** Time to send one batch of events to a stream, in seconds like the next three. */
-    public final Histogram sendEvents;
+    final Histogram sendEvents;
 
     /** The same, divided by the number of events in the batch. */
-    public final Histogram sendPerEvent;
+    final Histogram sendPerEvent;
 
     /** Responses to the creation and cancellation of watchers. */
-    public final Histogram sendControl;
+    final Histogram sendControl;
 
-    public final Histogram sendProgress;
+    final Histogram sendProgress;
 
     /** Labelled with the direction and the API. */
     private final LabelledMetric<Counter> streamFailures;
 
     /** The direction in which a stream broke. */
-    public enum Direction {
+    enum Direction {
         SEND("send"),
         RECEIVE("receive");
 
@@ -44,7 +38,7 @@ public final class WatchMetrics {
     }
 
     /** The API of a broken stream. */
-    public enum StreamApi {
+    enum StreamApi {
         WATCH("watch"),
         LEASE_KEEP_ALIVE("lease-keepalive");
 
@@ -82,7 +76,7 @@ public final class WatchMetrics {
                 registry.counters("etcd_network_server_stream_failures_total", "Broken client streams.", "Type", "API");
     }
 
-    public void streamFailed(Direction direction, StreamApi api) {
+    void streamFailed(Direction direction, StreamApi api) {
         streamFailures.with(direction.label, api.label).increment();
     }
 }

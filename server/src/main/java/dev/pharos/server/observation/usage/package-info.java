@@ -1,7 +1,4 @@
-/**
- * Counts what users, addresses and prefixes ask of this member, in bounded memory. Start at {@link
- * dev.pharos.server.observation.usage.TrafficMeter}.
- */
+/** Counts what users, addresses and prefixes ask of this member, in bounded memory. Start at {@link TrafficMeter}. */
 @NullMarked
 package dev.pharos.server.observation.usage;
 

@@ -21,7 +21,7 @@ public record HealthMetricsRecorder(HealthMetrics metrics) implements HealthList
                 type.equals("livez") ? Probe.LIVEZ : Probe.READYZ,
                 name,
                 outcome == Outcome.SUCCESS
-                        ? dev.pharos.server.observation.metrics.CallOutcome.SUCCESS
-                        : dev.pharos.server.observation.metrics.CallOutcome.FAILURE);
+                        ? dev.pharos.server.observation.metrics.RequestMetrics.CallOutcome.SUCCESS
+                        : dev.pharos.server.observation.metrics.RequestMetrics.CallOutcome.FAILURE);
     }
 }

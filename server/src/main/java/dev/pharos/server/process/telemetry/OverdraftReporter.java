@@ -2,7 +2,7 @@ package dev.pharos.server.process.telemetry;
 
 import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.server.observation.log.ServerLog;
-import dev.pharos.server.observation.metrics.instrument.Counter;
+import dev.pharos.server.observation.metrics.Counter;
 import dev.pharos.wire.internal.Tenant;
 import java.util.function.Consumer;
 

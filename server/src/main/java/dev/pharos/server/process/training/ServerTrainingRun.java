@@ -96,8 +96,8 @@ public final class ServerTrainingRun {
     }
 
     /**
-     * Makes the HTTP requests that probes, browsers and clients of the v2 API use. Responses are read but not checked, and
-     * failed requests are ignored.
+     * Makes the HTTP requests that probes, browsers and clients of the v2 API use. Responses are read but not checked,
+     * and failed requests are ignored.
      */
     private static final class HttpWorkload {
         private static final int TIMEOUT_MILLIS = 20_000;
@@ -116,8 +116,8 @@ public final class ServerTrainingRun {
             }
             request("/v3/kv/range", RANGE);
             request("/v2/keys/training", "value=v&ttl=60");
-            for (String path :
-                    List.of("/v2/members", "/v2/keys/training", "/v2/keys/training?wait=true&recursive=true&waitIndex=1")) {
+            for (String path : List.of(
+                    "/v2/members", "/v2/keys/training", "/v2/keys/training?wait=true&recursive=true&waitIndex=1")) {
                 request(path, "");
             }
         }
@@ -134,7 +134,8 @@ public final class ServerTrainingRun {
                 read(connection);
             } catch (IOException e) {
                 // The classes for this path are then loaded when they are needed.
-                System.getLogger(HttpWorkload.class.getName()).log(System.Logger.Level.DEBUG, "no response from {0}", path);
+                System.getLogger(HttpWorkload.class.getName())
+                        .log(System.Logger.Level.DEBUG, "no response from {0}", path);
             }
         }
 

@@ -3,7 +3,7 @@ package dev.pharos.server.api.locks;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
-import dev.pharos.kvstore.operations.TurnWaits;
+import dev.pharos.kvstore.operations.LockWaiters;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
@@ -204,7 +204,7 @@ final class ControlledKvClient implements LocalKvClient {
 
     /** Checks the queue again after each change in it. */
     @Override
-    public CompletableFuture<ResponseHeader> awaitTurn(TurnWaits.Contender contender, Freshness freshness) {
+    public CompletableFuture<ResponseHeader> awaitTurn(LockWaiters.Contender contender, Freshness freshness) {
         CompletableFuture<ResponseHeader> turn = new CompletableFuture<>();
         Runnable check = () -> check(contender, turn);
         OpenWatch watch = watch(contender.range(), pairs.revision() + 1, new Watcher() {
@@ -224,7 +224,7 @@ final class ControlledKvClient implements LocalKvClient {
         return turn;
     }
 
-    private void check(TurnWaits.Contender contender, CompletableFuture<ResponseHeader> turn) {
+    private void check(LockWaiters.Contender contender, CompletableFuture<ResponseHeader> turn) {
         RangeRequest queue = RangeRequest.newBuilder()
                 .setKey(contender.range().key().toByteString())
                 .setRangeEnd(contender.range().rangeEnd().toByteString())

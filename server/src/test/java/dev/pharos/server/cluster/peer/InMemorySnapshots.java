@@ -4,6 +4,8 @@ import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Snapshot;
+import dev.pharos.server.cluster.peer.PeerNetwork.IncomingSnapshot;
+import dev.pharos.server.cluster.peer.PeerNetwork.OutgoingSnapshot;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

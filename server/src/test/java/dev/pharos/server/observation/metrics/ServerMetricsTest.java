@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.server.config.ServerOptions.HttpOptions.MetricsDetail;
 import dev.pharos.server.observation.metrics.HealthMetrics.Probe;
+import dev.pharos.server.observation.metrics.RequestMetrics.CallOutcome;
 import dev.pharos.server.observation.metrics.ServerInfoMetrics.Alarm;
 import dev.pharos.server.observation.metrics.WatchMetrics.Direction;
 import dev.pharos.server.observation.metrics.WatchMetrics.StreamApi;

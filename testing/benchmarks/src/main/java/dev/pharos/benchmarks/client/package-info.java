@@ -1,6 +1,6 @@
 /**
- * Measurements of the client's own resource use: {@link dev.pharos.benchmarks.client.LeaseMain} keeps many leases
- * alive, {@link dev.pharos.benchmarks.client.WatcherMain} watches one key many times.
+ * Measurements of the client's own resource use: {@link LeaseMain} keeps many leases alive, {@link WatcherMain} watches
+ * one key many times.
  *
  * <p>Threads: the main thread starts and measures everything.
  */

@@ -1,6 +1,6 @@
 /**
- * The comparison of clusters: {@link dev.pharos.benchmarks.cluster.ClusterMain} starts Pharos and etcd in turn, with
- * three member processes on this machine, and runs the same loads against both.
+ * The comparison of clusters: {@link ClusterMain} starts Pharos and etcd in turn, with three member processes on this
+ * machine, and runs the same loads against both.
  */
 @NullMarked
 package dev.pharos.benchmarks.cluster;

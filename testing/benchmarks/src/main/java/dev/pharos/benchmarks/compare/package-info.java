@@ -1,6 +1,6 @@
 /**
- * The comparison with etcd: {@link dev.pharos.benchmarks.compare.CompareMain} starts each server in turn on this
- * machine, runs the same loads against both and prints the table of medians for {@code docs/reference/performance.md}.
+ * The comparison with etcd: {@link CompareMain} starts each server in turn on this machine, runs the same loads against
+ * both and prints the table of medians for {@code docs/reference/performance.md}.
  *
  * <p>Nothing uses it.
  *

@@ -5,7 +5,7 @@ import dev.pharos.kvstore.bbolt.BucketRows;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.Event.SubRevision;
-import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
+import dev.pharos.kvstore.mvcc.KeyBucketRow;
 import dev.pharos.wire.value.Bytes;
 import java.util.Random;
 

@@ -1,7 +1,6 @@
 /**
- * The architecture rules that every module follows: {@link dev.pharos.testkit.architecture.PackageMap} lists the
- * packages of a module and what each may use, and {@link dev.pharos.testkit.architecture.ArchitectureRules} checks this
- * and the other rules in class files and sources.
+ * The architecture rules that every module follows: {@link PackageMap} lists the packages of a module and what each may
+ * use, and {@link ArchitectureRules} checks this and the other rules in class files and sources.
  *
  * <p>Used by the architecture test of each module. It uses no other package of Pharos.
  *

@@ -1,5 +1,5 @@
 /**
- * {@link dev.pharos.testkit.dns.LoopbackNameServer}, a DNS server for tests.
+ * {@link LoopbackNameServer}, a DNS server for tests.
  *
  * <p>Threads: a server answers in its own thread until it is closed. Any thread may add records.
  */

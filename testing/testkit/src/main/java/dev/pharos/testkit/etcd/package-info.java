@@ -1,5 +1,5 @@
 /**
- * {@link dev.pharos.testkit.etcd.EtcdProcess}, which runs the original etcd for a test.
+ * {@link EtcdProcess}, which runs the original etcd for a test.
  *
  * <p>Used by tests of code that must work with the original etcd as it does with Pharos.
  *

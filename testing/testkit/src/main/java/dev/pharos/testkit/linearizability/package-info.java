@@ -1,7 +1,6 @@
 /**
- * The linearizability checker: {@link dev.pharos.testkit.linearizability.LinearizabilityChecker} searches for an order
- * of the operations that respects real time and that a {@link dev.pharos.testkit.linearizability.SequentialModel}
- * accepts.
+ * The linearizability checker: {@link LinearizabilityChecker} searches for an order of the operations that respects
+ * real time and that a {@link SequentialModel} accepts.
  *
  * <p>The algorithm is that of Wing and Gong (Testing and Verifying Concurrent Objects, 1993) with the cache of failed
  * configurations and the linked list of Lowe (Testing for Linearizability, 2017). Independent parts of a history are

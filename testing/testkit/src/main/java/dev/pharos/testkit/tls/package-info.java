@@ -1,4 +1,4 @@
-/** {@link dev.pharos.testkit.tls.TestCertificate}, a self-signed certificate for a test. */
+/** {@link TestCertificate}, a self-signed certificate for a test. */
 @NullMarked
 package dev.pharos.testkit.tls;
 

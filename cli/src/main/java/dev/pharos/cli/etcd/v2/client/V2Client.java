@@ -90,7 +90,8 @@ public final class V2Client implements AutoCloseable {
 
     private static URI parse(String url, String defaultScheme) {
         String complete = url.contains("://") ? url : defaultScheme + url;
-        String problem = "invalid endpoint " + GoStringLiterals.quote(url) + "; use a URL such as http://127.0.0.1:2379";
+        String problem =
+                "invalid endpoint " + GoStringLiterals.quote(url) + "; use a URL such as http://127.0.0.1:2379";
         try {
             URI parsed = new URI(complete.endsWith("/") ? complete.substring(0, complete.length() - 1) : complete);
             boolean isHttp = "http".equals(parsed.getScheme()) || V2Connection.isSecure(parsed);

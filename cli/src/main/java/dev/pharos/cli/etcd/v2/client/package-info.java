@@ -1,7 +1,6 @@
 /**
- * A small client for etcd's v2 HTTP API: {@link dev.pharos.cli.etcd.v2.client.V2Client} sends requests and fails over,
- * {@link dev.pharos.cli.etcd.v2.client.V2NodeReader} streams a tree, and {@link dev.pharos.cli.etcd.v2.client.V2Watch} follows
- * its changes. All strings hold bytes, one in each character.
+ * A small client for etcd's v2 HTTP API: {@link V2Client} sends requests and fails over, {@link V2NodeReader} streams a
+ * tree, and {@link V2Watch} follows its changes. All strings hold bytes, one in each character.
  *
  * <p>Threads: each client belongs to one thread. Calls block, and an interrupt ends them.
  */

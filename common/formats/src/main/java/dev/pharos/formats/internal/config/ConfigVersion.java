@@ -30,7 +30,7 @@ public record ConfigVersion(long number, long revision, Origin origin, SortedMap
         public static final String ROLLBACK = "Roll back";
 
         /** Returns false for the version that records keys which were written directly. */
-        public boolean isPublication() {
+        boolean isPublication() {
             return !token.isEmpty();
         }
 

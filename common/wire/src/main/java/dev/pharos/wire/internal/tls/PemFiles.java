@@ -200,11 +200,9 @@ public final class PemFiles {
         private static final int OCTETS = 0x04;
         private static final byte[] VERSION = {0x02, 0x01, 0x00};
 
-        private Pkcs8() {}
-
         /**
-         * Wraps a key together with its algorithm identifier (RFC 5208, 5). The identifier is copied from the public key,
-         * which begins with it (RFC 5280, 4.1.2.7).
+         * Wraps a key together with its algorithm identifier (RFC 5208, 5). The identifier is copied from the public
+         * key, which begins with it (RFC 5280, 4.1.2.7).
          */
         static byte[] wrap(byte[] key, PublicKey owner) {
             byte[] publicKey = owner.getEncoded();

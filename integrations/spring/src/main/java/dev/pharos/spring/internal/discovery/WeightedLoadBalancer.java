@@ -1,5 +1,7 @@
 package dev.pharos.spring.internal.discovery;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
 import java.util.ArrayList;
@@ -7,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -99,9 +100,9 @@ final class WeightedLoadBalancer
         long now = System.nanoTime();
         long due = nextExplanationNanos.get();
         if (now - due >= 0 && nextExplanationNanos.compareAndSet(due, now + EXPLANATION_INTERVAL_NANOS)) {
-            CompletableFuture<Void> unused = view.explain()
+            detach(view.explain()
                     .thenAccept(cause ->
-                            LOG.warn(LogMessage.format("Cannot call %s: %s", view.name(), cause.getMessage())));
+                            LOG.warn(LogMessage.format("Cannot call %s: %s", view.name(), cause.getMessage()))));
         }
     }
 

@@ -1,11 +1,12 @@
 package dev.pharos.spring.internal.registration;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationState;
 import dev.pharos.spring.internal.connection.PharosStartupException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -123,9 +124,9 @@ public final class PharosAutoRegistration implements AutoServiceRegistration, Sm
             }
             LOG.warn(LogMessage.format(
                     "Not registered in Pharos yet, and trying again in the background: %s", failure.getMessage()));
-            CompletableFuture<Void> unused = registration
+            detach(registration
                     .registered()
-                    .thenRun(() -> LOG.info(LogMessage.format("Registered %s in Pharos", instance)));
+                    .thenRun(() -> LOG.info(LogMessage.format("Registered %s in Pharos", instance))));
         }
     }
 

@@ -200,8 +200,7 @@ final class ConfigPage {
         return ConfigVersion.differences(before, after).stream()
                 .limit(MAX_ROWS)
                 .map(key -> {
-                    JsonBuilder change =
-                            new JsonBuilder().with("key", request.excerpt(Bytes.fromUtf8(key)));
+                    JsonBuilder change = new JsonBuilder().with("key", request.excerpt(Bytes.fromUtf8(key)));
                     return request.isFull()
                             ? change
                             : change.with(

@@ -309,9 +309,6 @@ final class CoordinationPage {
             (isHolder.test(i) ? holders : waiters).add(Map.entry(contender.lease(), json));
             shown.add(json);
         }
-        return new JsonBuilder()
-                .with("kind", kind)
-                .with("contenders", shown)
-                .with("count", queue.size());
+        return new JsonBuilder().with("kind", kind).with("contenders", shown).with("count", queue.size());
     }
 }

@@ -66,8 +66,8 @@ final class DoctorPage {
                 cluster,
                 RegistryReader.folderOf(request),
                 !request.viewer().user().isEmpty());
-        Function<ClusterProblem, JsonBuilder> describe = problem ->
-                describe(problem, request.viewer().isRoot() ? analysis.advise(problem) : Optional.empty());
+        Function<ClusterProblem, JsonBuilder> describe =
+                problem -> describe(problem, request.viewer().isRoot() ? analysis.advise(problem) : Optional.empty());
         return json.with("problems", problems.stream().map(describe).toList())
                 .with("skipped", skipped)
                 .with("memory", describeMemory(request, cluster));
@@ -117,7 +117,9 @@ final class DoctorPage {
                 .with("member", cluster.nameOf(request.sources().member().memberId()))
                 .with("reports", reports)
                 .with("users", TopPage.describe(usage.rows(Dimension.USER), Optional.empty()))
-                .with("folders", TopPage.describe(ClusterUsage.prefixes(usage, List.of(Dimension.FOLDER)), Optional.empty()))
+                .with(
+                        "folders",
+                        TopPage.describe(ClusterUsage.prefixes(usage, List.of(Dimension.FOLDER)), Optional.empty()))
                 .with("metrics", request.sources().metrics().get())
                 .with("threads", describeThreads());
     }

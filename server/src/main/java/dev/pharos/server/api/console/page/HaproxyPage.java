@@ -333,7 +333,9 @@ final class HaproxyPage {
             return found;
         }
 
-        /** If instances of several services have the same address, prefers the service that the section is named after. */
+        /**
+         * If instances of several services have the same address, prefers the service that the section is named after.
+         */
         private List<Source> sourcesOf(Set<String> words, Set<String> heading) {
             List<Source> sources = words.stream()
                     .flatMap(word -> byAddress.getOrDefault(word, List.of()).stream())

@@ -2,7 +2,7 @@ package dev.pharos.server.api.console.page;
 
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.lease.LeaseStore;
-import dev.pharos.kvstore.lease.StoredLease;
+import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.console.page.PageRenderer.PageException;

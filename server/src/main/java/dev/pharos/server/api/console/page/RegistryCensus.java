@@ -52,7 +52,7 @@ public final class RegistryCensus {
     private record Elsewhere(int available, long seenNanos) {}
 
     /** A deletion lowers the number of keys, and any other change raises the revision. */
-    public record Version(long keys, long revision) {}
+    record Version(long keys, long revision) {}
 
     public RegistryCensus(DiscoveryKeys layout) {
         this.layout = layout;

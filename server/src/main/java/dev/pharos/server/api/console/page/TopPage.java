@@ -52,7 +52,9 @@ final class TopPage {
                 .with("isCounting", sum.isCounting())
                 .with("users", describe(sum.table().rows(Dimension.USER), sort))
                 .with("addresses", describe(sum.table().rows(Dimension.ADDRESS), sort))
-                .with("prefixes", describe(ClusterUsage.prefixes(sum.table(), List.of(Dimension.FOLDER, Dimension.PART)), sort));
+                .with(
+                        "prefixes",
+                        describe(ClusterUsage.prefixes(sum.table(), List.of(Dimension.FOLDER, Dimension.PART)), sort));
     }
 
     static JsonBuilder needsRoot() {
@@ -60,7 +62,9 @@ final class TopPage {
     }
 
     static ClusterUsage.Sum sumOfMembers(PageRequest request, Window window) {
-        return request.sources().usage().sumOfMembers(window, request.sources().cluster().current());
+        return request.sources()
+                .usage()
+                .sumOfMembers(window, request.sources().cluster().current());
     }
 
     private static <T> Optional<T> choose(PageRequest request, String name, T[] values, Function<T, String> label) {

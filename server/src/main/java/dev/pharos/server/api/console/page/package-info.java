@@ -1,7 +1,6 @@
 /**
- * The data of the console's pages as JSON, one class for each page, and Prometheus' discovery. {@link
- * dev.pharos.server.api.console.page.PageRenderer} finds a page by its name; {@code docs/reference/console-api.md}
- * describes them.
+ * The data of the console's pages as JSON, one class for each page, and Prometheus' discovery. {@link PageRenderer}
+ * finds a page by its name; {@code docs/reference/console-api.md} describes them.
  *
  * <p>Pages only read, and only through a {@code KeyReader}, which hides what the user may not read. They know the key
  * layouts of the recipes and {@code haproxy-template} without using their code; the module {@code

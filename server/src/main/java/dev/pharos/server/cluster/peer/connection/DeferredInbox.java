@@ -30,7 +30,7 @@ public final class DeferredInbox {
         }
     }
 
-    public void gone(long member) {
+    void gone(long member) {
         Inbox target = inbox;
         if (target != null) {
             target.gone(member);

@@ -4,7 +4,7 @@ import dev.pharos.raft.model.RaftMessage;
 import io.netty.buffer.ByteBuf;
 
 /** Decodes the frames of one stream. Owned by its event loop. */
-public interface FrameDecoder {
+interface FrameDecoder {
     /**
      * Decodes all available bytes; frames may be split anywhere.
      *

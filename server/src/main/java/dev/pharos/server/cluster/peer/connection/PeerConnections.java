@@ -1,5 +1,7 @@
 package dev.pharos.server.cluster.peer.connection;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.pharos.raft.codec.MessageCodec;
@@ -10,8 +12,15 @@ import dev.pharos.server.cluster.peer.connection.PeerStreamWriter.CloseMode;
 import dev.pharos.server.cluster.peer.connection.PeerStreamWriter.OfferResult;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -27,6 +36,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** All connections to one other member. Thread-safe; nothing blocks. */
@@ -217,8 +227,8 @@ public final class PeerConnections {
     }
 
     /**
-     * Whether the connections to a member work. When they fail, the Raft node is notified, so that it needn't wait for a
-     * timeout to notice that a leader has died. Thread-safe.
+     * Whether the connections to a member work. When they fail, the Raft node is notified, so that it needn't wait for
+     * a timeout to notice that a leader has died. Thread-safe.
      */
     static final class PeerStatus {
         private final long member;
@@ -271,7 +281,8 @@ public final class PeerConnections {
         private int openRequests;
         private volatile boolean closed;
 
-        RaftMessagePoster(PeerConnectionContext context, long member, PeerAddressRotation addresses, PeerStatus status) {
+        RaftMessagePoster(
+                PeerConnectionContext context, long member, PeerAddressRotation addresses, PeerStatus status) {
             this.context = context;
             this.member = member;
             this.addresses = addresses;
@@ -344,7 +355,8 @@ public final class PeerConnections {
     }
 
     /**
-     * Sends periodic probes to a member, to measure the round-trip time and the clock difference. Owned by an event loop.
+     * Sends periodic probes to a member, to measure the round-trip time and the clock difference. Owned by an event
+     * loop.
      */
     private static final class Prober {
         private final PeerConnectionContext context;
@@ -395,8 +407,8 @@ public final class PeerConnections {
                         .get("Now")
                         .getAsString();
                 Instant localTime = now.minus(response.took().dividedBy(2));
-                Duration clockDifference =
-                        Duration.between(localTime, OffsetDateTime.parse(remoteTime).toInstant());
+                Duration clockDifference = Duration.between(
+                        localTime, OffsetDateTime.parse(remoteTime).toInstant());
                 context.listener().probed(member, response.took(), clockDifference);
             } catch (JsonParseException
                     | IllegalStateException
@@ -405,6 +417,58 @@ public final class PeerConnections {
                     | DateTimeParseException malformed) {
                 context.listener().probeFailed(member, "the response is malformed: " + malformed.getMessage());
             }
+        }
+    }
+
+    /** Sends one request with a short response, on a connection of its own. */
+    private static final class PeerHttpRequest {
+        private static final String MESSAGE_PATH = "/raft";
+        static final String PROBING_PATH = "/raft/probing";
+
+        private final PeerConnectionContext context;
+        private final EventLoop loop;
+
+        PeerHttpRequest(PeerConnectionContext context, EventLoop loop) {
+            this.context = context;
+            this.loop = loop;
+        }
+
+        /** Checks whether the member responds. */
+        void probe(PeerUrl url, Consumer<PeerResponse> callback) {
+            send(url, request(url, HttpMethod.GET, PROBING_PATH, Unpooled.EMPTY_BUFFER), callback);
+        }
+
+        /** Sends a Raft message and releases its buffer. */
+        void post(PeerUrl url, ByteBuf message, Consumer<PeerResponse> callback) {
+            FullHttpRequest request = request(url, HttpMethod.POST, MESSAGE_PATH, message);
+            request.headers()
+                    .set(HttpHeaderNames.CONTENT_TYPE, "application/protobuf")
+                    .set(HttpHeaderNames.CONTENT_LENGTH, message.readableBytes());
+            send(url, request, callback);
+        }
+
+        private FullHttpRequest request(PeerUrl url, HttpMethod method, String path, ByteBuf body) {
+            FullHttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, method, path, body);
+            request.headers().set(HttpHeaderNames.HOST, url.authority()).set(HttpHeaderNames.CONNECTION, "close");
+            context.self().addHeaders(request.headers());
+            return request;
+        }
+
+        private void send(PeerUrl url, FullHttpRequest request, Consumer<PeerResponse> callback) {
+            PeerResponseReader reader = new PeerResponseReader(callback) {
+                @Override
+                void connected(ChannelHandlerContext ctx) {
+                    detach(ctx.writeAndFlush(request));
+                }
+            };
+            context.dialer()
+                    .connect(url, loop, context.options().readTimeout(), reader)
+                    .addListener(connected -> {
+                        if (!connected.isSuccess()) {
+                            request.release();
+                            callback.accept(PeerResponse.failed(PeerResponse.reasonOf(connected.cause())));
+                        }
+                    });
         }
     }
 }

@@ -6,7 +6,6 @@ import java.time.Duration;
  * Receives the events of the connections to other members, for logs and metrics. Called on any thread; must not block.
  */
 public interface PeerListener {
-    PeerListener NONE = new PeerListener() {};
 
     default void becameActive(long member) {}
 

@@ -1,5 +1,7 @@
 package dev.pharos.server.cluster.peer.connection;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -13,8 +15,6 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /** Reads one short response and closes the connection. Owned by its event loop. */
-// The result of closing the connection doesn't matter.
-@SuppressWarnings("FutureReturnValueIgnored")
 class PeerResponseReader extends SimpleChannelInboundHandler<HttpObject> {
     private static final int MAX_TEXT_BYTES = 64 * 1024;
 
@@ -56,7 +56,7 @@ class PeerResponseReader extends SimpleChannelInboundHandler<HttpObject> {
         }
         if (part instanceof LastHttpContent && status != HttpResponseStatus.CONTINUE.code()) {
             complete(new PeerResponse(status, text.toString(), Duration.ofNanos(System.nanoTime() - startNanos)));
-            ctx.close();
+            detach(ctx.close());
         }
     }
 
@@ -68,7 +68,7 @@ class PeerResponseReader extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         closeReason = PeerResponse.reasonOf(cause);
-        ctx.close();
+        detach(ctx.close());
     }
 
     @Override

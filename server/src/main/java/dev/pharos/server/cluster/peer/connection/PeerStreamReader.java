@@ -1,5 +1,7 @@
 package dev.pharos.server.cluster.peer.connection;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.raft.codec.MalformedRecordException;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
@@ -37,8 +39,6 @@ import org.jspecify.annotations.Nullable;
  * <p>After an open stream is lost, the first attempt doesn't wait. If an attempt then gets no response, the member's
  * process has probably ended, and Raft is told so, once. A member that stops may still answer the first attempts.
  */
-// The handler reports the result of a connection attempt.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class PeerStreamReader {
     private final PeerConnectionContext context;
     private final long member;
@@ -76,7 +76,7 @@ final class PeerStreamReader {
         loop.execute(() -> {
             closed = true;
             if (channel != null) {
-                channel.close();
+                detach(channel.close());
             }
         });
     }
@@ -169,13 +169,11 @@ final class PeerStreamReader {
     private void reconnect(Duration pause) {
         channel = null;
         if (!closed && !loop.isShuttingDown()) {
-            loop.schedule(this::connect, pause.toNanos(), TimeUnit.NANOSECONDS);
+            detach(loop.schedule(this::connect, pause.toNanos(), TimeUnit.NANOSECONDS));
         }
     }
 
     /** One connection of a {@link PeerStreamReader}. Owned by its event loop. */
-    // A failed write closes the channel, which channelInactive reports.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private static final class PeerStreamConnection extends SimpleChannelInboundHandler<HttpObject> {
         private static final int MAX_REJECTION_CHARS = 4096;
 
@@ -202,7 +200,7 @@ final class PeerStreamReader {
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
             if (!stream.attach(ctx.channel())) {
-                ctx.close();
+                detach(ctx.close());
                 return;
             }
             memory = stream.context()
@@ -218,7 +216,7 @@ final class PeerStreamReader {
             request.headers().set(HttpHeaderNames.HOST, url.authority());
             self.addHeaders(request.headers());
             request.headers().set(LocalMember.TO, Long.toHexString(stream.member()));
-            ctx.writeAndFlush(request);
+            detach(ctx.writeAndFlush(request));
         }
 
         @Override
@@ -237,7 +235,7 @@ final class PeerStreamReader {
                 read(content.content());
             }
             if (part instanceof LastHttpContent) {
-                ctx.close();
+                detach(ctx.close());
             }
         }
 
@@ -268,7 +266,7 @@ final class PeerStreamReader {
             } else if (status == 0 && cause.getCause() instanceof SSLException refusal) {
                 stream.context().listener().handshakeFailed(stream.member(), url, PeerResponse.reasonOf(refusal));
             }
-            ctx.close();
+            detach(ctx.close());
         }
 
         @Override

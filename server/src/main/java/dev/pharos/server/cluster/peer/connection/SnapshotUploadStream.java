@@ -1,5 +1,7 @@
 package dev.pharos.server.cluster.peer.connection;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -24,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * Uploads one snapshot in a POST request, as fast as the other member accepts it and within the configured rate. Owned
  * by a thread that may block; the event loop of the connection only wakes it up.
  */
-// A failed write closes the channel, which the response reader reports.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class SnapshotUploadStream extends OutputStream {
     private static final String PATH = "/raft/snapshot";
     private static final int CHUNK_BYTES = 64 * 1024;
@@ -52,7 +52,7 @@ public final class SnapshotUploadStream extends OutputStream {
             connecting.await();
         } catch (InterruptedException interrupted) {
             connecting.cancel(false);
-            connecting.channel().close();
+            detach(connecting.channel().close());
             throw interrupted();
         }
         if (!connecting.isSuccess()) {
@@ -65,7 +65,7 @@ public final class SnapshotUploadStream extends OutputStream {
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)
                 .set(HttpHeaderNames.CONTENT_TYPE, "application/octet-stream")
                 .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
-        connecting.channel().writeAndFlush(request);
+        detach(connecting.channel().writeAndFlush(request));
         return new SnapshotUploadStream(context, connecting.channel(), response);
     }
 
@@ -105,7 +105,7 @@ public final class SnapshotUploadStream extends OutputStream {
             throw failure;
         }
         bytes += chunk.readableBytes();
-        channel.writeAndFlush(new DefaultHttpContent(chunk));
+        detach(channel.writeAndFlush(new DefaultHttpContent(chunk)));
     }
 
     /** Sleeps if the upload is ahead of the allowed rate. */
@@ -119,7 +119,7 @@ public final class SnapshotUploadStream extends OutputStream {
 
     /** Ends the body and waits for the response that the other member has saved the snapshot. */
     public void finish() throws IOException {
-        channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+        detach(channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));
         try {
             PeerResponse result =
                     response.await(context.options().snapshotTimeout().toNanos());
@@ -134,7 +134,7 @@ public final class SnapshotUploadStream extends OutputStream {
     /** Closes the connection. The other member discards an incomplete body. */
     @Override
     public void close() {
-        channel.close();
+        detach(channel.close());
     }
 
     private static InterruptedIOException interrupted() {

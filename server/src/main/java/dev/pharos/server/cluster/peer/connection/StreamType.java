@@ -30,7 +30,7 @@ public enum StreamType {
     }
 
     /** The path at which a member requests the stream that leads to it. */
-    public String path(long receiver) {
+    String path(long receiver) {
         return PATH + pathName + "/" + Long.toHexString(receiver);
     }
 
@@ -46,7 +46,7 @@ public enum StreamType {
      *
      * @param maxBytes the longest message that is accepted
      */
-    public FrameDecoder newDecoder(long from, long to, int maxBytes, DecodedMessageListener listener) {
+    FrameDecoder newDecoder(long from, long to, int maxBytes, DecodedMessageListener listener) {
         return switch (this) {
             case APPEND -> new AppendStreamDecoder(from, to, maxBytes, listener);
             case MESSAGE -> new MessageStreamDecoder(maxBytes, listener);

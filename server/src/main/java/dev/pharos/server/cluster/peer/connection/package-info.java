@@ -1,5 +1,5 @@
 /**
- * The connections to one other member: {@link dev.pharos.server.cluster.peer.connection.PeerConnections} and its parts.
+ * The connections to one other member: {@link PeerConnections} and its parts.
  *
  * <pre>
  *   messages in   PeerStreamReader, one for each stream type  ---> DeferredInbox

@@ -157,7 +157,9 @@ public final class ProtobufJsonReader {
         }
     }
 
-    /** The input isn't valid JSON, or doesn't match the expected message. The exception's message is sent to the client. */
+    /**
+     * The input isn't valid JSON, or doesn't match the expected message. The exception's message is sent to the client.
+     */
     public static final class InvalidJsonException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -177,8 +179,6 @@ public final class ProtobufJsonReader {
     private static final class JsonFieldNames {
         /** One entry per message type of the schema. */
         private static final Map<Descriptor, Map<String, FieldDescriptor>> BY_MESSAGE = new ConcurrentHashMap<>();
-
-        private JsonFieldNames() {}
 
         static Map<String, FieldDescriptor> of(Descriptor message) {
             return BY_MESSAGE.computeIfAbsent(message, JsonFieldNames::collect);
@@ -202,8 +202,6 @@ public final class ProtobufJsonReader {
         private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
         private static final int MAX_DIGITS = 20;
 
-        private JsonScalarReader() {}
-
         static InvalidJsonException invalid(FieldDescriptor field, String found) {
             String type = field.getType().name().toLowerCase(Locale.ROOT);
             return new InvalidJsonException(
@@ -218,7 +216,8 @@ public final class ProtobufJsonReader {
                 case UINT32, FIXED32 -> (int) integer(field, text, 32, false);
                 case FLOAT -> Float.parseFloat(text);
                 case DOUBLE -> Double.parseDouble(text);
-                case BOOL, STRING, GROUP, MESSAGE, BYTES, ENUM -> throw new IllegalArgumentException(field.getFullName());
+                case BOOL, STRING, GROUP, MESSAGE, BYTES, ENUM ->
+                    throw new IllegalArgumentException(field.getFullName());
             };
         }
 

@@ -1,0 +1,65 @@
+package dev.pharos.wire.internal;
+
+import io.netty.channel.ChannelFuture;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.GenericFutureListener;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one way to start work whose future nobody waits for. A future keeps the exception of its callback, so a bug in an
+ * ignored one would leave no trace.
+ *
+ * <p>Failures that are part of normal operation, such as a rejected call, a closed connection or a shutdown, are logged
+ * at the level DEBUG. An error or any other unchecked exception of the JDK indicates a bug and is logged as a warning.
+ */
+public final class DetachedFutures {
+    private static final System.Logger LOG = System.getLogger(DetachedFutures.class.getName());
+    private static final GenericFutureListener<Future<Object>> LISTENER = done -> log(done.cause());
+
+    private DetachedFutures() {}
+
+    /**
+     * Logs the failure of a {@link CompletableFuture} or of one of Netty's futures. The futures of the JDK's executors
+     * have no listeners, so their tasks must catch their own exceptions.
+     */
+    public static void detach(java.util.concurrent.Future<?> future) {
+        if (future instanceof CompletableFuture<?> stage) {
+            if (!stage.isDone() || stage.isCompletedExceptionally()) {
+                CompletableFuture<?> unused = stage.whenComplete((result, failure) -> log(failure));
+            }
+        } else if (future instanceof Future<?> task) {
+            if (task.isDone()) {
+                log(task.cause());
+            } else if (!(task instanceof ChannelFuture write && write.isVoid())) {
+                task.addListener(LISTENER);
+            }
+        }
+    }
+
+    private static void log(@Nullable Throwable failure) {
+        if (failure != null) {
+            Throwable cause = CompletionCause.of(failure);
+            // The exception of a callback that was handling a failure is attached to that failure.
+            boolean isBug = Stream.of(new Throwable[] {cause}, cause.getSuppressed(), failure.getSuppressed())
+                    .flatMap(Stream::of)
+                    .anyMatch(DetachedFutures::isBug);
+            LOG.log(isBug ? Level.WARNING : Level.DEBUG, "a background task has failed", failure);
+        }
+    }
+
+    private static boolean isBug(Throwable failure) {
+        boolean isExpected = failure instanceof CancellationException
+                || failure instanceof RejectedExecutionException
+                || failure instanceof UncheckedIOException;
+        return failure instanceof Error
+                || (failure instanceof RuntimeException
+                        && failure.getClass().getName().startsWith("java.")
+                        && !isExpected);
+    }
+}

@@ -1,0 +1,29 @@
+package dev.pharos.server.observation.metrics;
+
+import dev.pharos.server.observation.metrics.MetricRegistry.SampleWriter;
+import java.util.concurrent.atomic.LongAdder;
+
+/** A counter that only increases. Thread-safe. */
+public final class Counter implements Instrument {
+    private final LongAdder value = new LongAdder();
+
+    Counter() {}
+
+    public void increment() {
+        value.increment();
+    }
+
+    /** Adds an amount, which must not be negative. */
+    public void add(long amount) {
+        value.add(amount);
+    }
+
+    public long value() {
+        return value.sum();
+    }
+
+    @Override
+    public void write(SampleWriter sampleWriter) {
+        sampleWriter.sample(value());
+    }
+}
