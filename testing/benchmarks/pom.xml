@@ -48,10 +48,6 @@
       <artifactId>pharos-discovery-client</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.pharos</groupId>
-      <artifactId>pharos-haproxy-template</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>
