@@ -1,9 +1,8 @@
-package dev.pharos.discovery.model;
+package dev.pharos.formats.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.wire.value.Bytes;

@@ -1,15 +1,8 @@
-package dev.pharos.discovery.model;
+package dev.pharos.formats.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.formats.registry.DiscoveryJsonCodec;
-import dev.pharos.formats.registry.InstanceAttributes;
-import dev.pharos.formats.registry.InstanceOverride;
-import dev.pharos.formats.registry.InstanceStatus;
-import dev.pharos.formats.registry.MalformedValueException;
-import dev.pharos.formats.registry.ServiceInstance;
-import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.wire.value.Bytes;
 import java.time.Instant;
 import java.util.LinkedHashMap;
