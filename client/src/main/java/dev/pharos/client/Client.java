@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 
 /**
  * The entry point of the Java client for an etcd or Pharos cluster. Thread-safe; create one per application and close
@@ -175,7 +174,7 @@ public final class Client implements AutoCloseable {
         TurnRequest request = TurnRequest.newBuilder()
                 .setName(namespace.addPrefix(queue.name()).toByteString())
                 .addAllParts(queue.parts().stream().map(Bytes::toByteString).toList())
-                .setKey(namespace.addPrefix(Bytes.fromUtf8(key)).toByteString())
+                .setKey(namespace.addPrefix(ByteString.copyFromUtf8(key)))
                 .setCreateRevision(createRevision)
                 .build();
         return channel.call(RpcRequest.idempotent(TurnsGrpc.getAwaitTurnMethod(), request, RpcRequest.UNLIMITED));
@@ -190,8 +189,7 @@ public final class Client implements AutoCloseable {
     @Internal
     public CompletableFuture<Boolean> release(List<String> keys, long createRevision) {
         ReleaseRequest.Builder request = ReleaseRequest.newBuilder().setCreateRevision(createRevision);
-        keys.forEach(
-                key -> request.addKeys(namespace.addPrefix(Bytes.fromUtf8(key)).toByteString()));
+        keys.forEach(key -> request.addKeys(namespace.addPrefix(ByteString.copyFromUtf8(key))));
         return channel.call(RpcRequest.nonIdempotent(TurnsGrpc.getReleaseMethod(), request.build(), timeout))
                 .thenApply(ReleaseResponse::getDeleted);
     }
@@ -203,13 +201,11 @@ public final class Client implements AutoCloseable {
      */
     @Internal
     public CompletableFuture<AddResponse> add(AddRequest request) {
-        UnaryOperator<ByteString> prefixed =
-                key -> namespace.addPrefix(Bytes.fromByteString(key)).toByteString();
         AddRequest inNamespace = request.toBuilder()
-                .setKey(prefixed.apply(request.getKey()))
-                .setReceiptKey(prefixed.apply(request.getReceiptKey()))
-                .setFenceKey(prefixed.apply(request.getFenceKey()))
-                .setTurnPrefix(prefixed.apply(request.getTurnPrefix()))
+                .setKey(namespace.addPrefix(request.getKey()))
+                .setReceiptKey(namespace.addPrefix(request.getReceiptKey()))
+                .setFenceKey(namespace.addPrefix(request.getFenceKey()))
+                .setTurnPrefix(namespace.addPrefix(request.getTurnPrefix()))
                 .build();
         return channel.call(RpcRequest.nonIdempotent(CountersGrpc.getAddMethod(), inNamespace, timeout));
     }
@@ -222,9 +218,7 @@ public final class Client implements AutoCloseable {
     @Internal
     public CompletableFuture<ClaimResponse> claim(ClaimRequest request) {
         ClaimRequest prefixed = request.toBuilder()
-                .setName(namespace
-                        .addPrefix(Bytes.fromByteString(request.getName()))
-                        .toByteString())
+                .setName(namespace.addPrefix(request.getName()))
                 .build();
         return channel.call(RpcRequest.nonIdempotent(QueuesGrpc.getClaimMethod(), prefixed, timeout));
     }

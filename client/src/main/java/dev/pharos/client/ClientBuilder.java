@@ -28,9 +28,6 @@ import java.util.concurrent.Executor;
  * thread-safe.
  */
 public final class ClientBuilder {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration FAILBACK_INTERVAL = Duration.ofMinutes(1);
 
     /** etcd accepts at most one ping in five seconds, and gRPC sends at most one in ten. */
     private static final KeepAlive KEEP_ALIVE = new KeepAlive(Duration.ofSeconds(10), Duration.ofSeconds(5));
@@ -38,14 +35,14 @@ public final class ClientBuilder {
     private final List<Endpoint> endpoints = new ArrayList<>();
     private Optional<TlsOptions> tls = Optional.empty();
     private Optional<Login> login = Optional.empty();
-    private Duration connectTimeout = CONNECT_TIMEOUT;
+    private Duration connectTimeout = Duration.ofSeconds(2);
     private KeepAlive keepAlive = KEEP_ALIVE;
     private MessageLimits messageLimits = MessageLimits.defaults();
-    private Duration failbackInterval = FAILBACK_INTERVAL;
+    private Duration failbackInterval = Duration.ofMinutes(1);
     private Optional<Duration> autoSyncInterval = Optional.empty();
     private boolean isMultiplexing = true;
     private Namespace namespace = Namespace.NONE;
-    private Duration callTimeout = CALL_TIMEOUT;
+    private Duration callTimeout = Duration.ofSeconds(5);
     private Optional<Executor> callbackExecutor = Optional.empty();
     private ClientMetrics metrics = ClientMetrics.NONE;
 

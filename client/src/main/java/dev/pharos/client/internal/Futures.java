@@ -5,6 +5,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.wire.internal.CompletionCause;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +119,19 @@ public final class Futures {
             }
         }));
         return derived;
+    }
+
+    /** Like {@code thenApply}, but cancelling the result cancels the source. */
+    public static <M, A> CompletableFuture<A> map(CompletableFuture<M> source, Function<M, A> mapper) {
+        return propagateCancellation(source, source.thenApply(mapper));
+    }
+
+    /** Returns the failure of a future as that of a call. An exception of another type gets the given outcome. */
+    public static CallFailedException callFailure(Throwable thrown, Outcome outcome) {
+        Throwable cause = CompletionCause.of(thrown);
+        return cause instanceof CallFailedException known
+                ? known
+                : CallFailedException.of(Status.fromThrowable(cause), outcome);
     }
 
     /**

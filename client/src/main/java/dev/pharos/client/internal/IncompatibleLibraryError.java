@@ -40,7 +40,7 @@ public final class IncompatibleLibraryError extends LinkageError {
             verifyProtobuf();
             return firstUse.get();
         } catch (LinkageError | UnsupportedOperationException failure) {
-            List<ClasspathLibrary> mismatched = ClasspathLibrary.findAll(loader()).stream()
+            List<ClasspathLibrary> mismatched = ClasspathLibrary.findAll().stream()
                     .filter(library -> !library.mismatchedJars().isEmpty())
                     .toList();
             if (mismatched.isEmpty()) {
@@ -70,16 +70,11 @@ public final class IncompatibleLibraryError extends LinkageError {
         private static final String TEXT = text();
 
         private static String text() {
-            List<ClasspathLibrary> mixed = ClasspathLibrary.findAll(loader()).stream()
+            List<ClasspathLibrary> mixed = ClasspathLibrary.findAll().stream()
                     .filter(ClasspathLibrary::hasMixedVersions)
                     .toList();
             return mixed.isEmpty() ? "" : "; the class path mixes different versions of a library: " + describe(mixed);
         }
-    }
-
-    private static ClassLoader loader() {
-        ClassLoader own = IncompatibleLibraryError.class.getClassLoader();
-        return own == null ? ClassLoader.getSystemClassLoader() : own;
     }
 
     private static String explain(Throwable failure, List<ClasspathLibrary> mismatched) {
@@ -107,7 +102,7 @@ public final class IncompatibleLibraryError extends LinkageError {
         private static final Pattern VERSION = Pattern.compile("-(\\d[^/]*)\\.jar$");
 
         /** Returns all libraries; none in the shaded jar, which contains its own. */
-        static List<ClasspathLibrary> findAll(ClassLoader loader) {
+        static List<ClasspathLibrary> findAll() {
             Properties versions = new Properties();
             try (InputStream file = ClasspathLibrary.class.getResourceAsStream("built-with.properties")) {
                 if (file != null) {
@@ -116,8 +111,7 @@ public final class IncompatibleLibraryError extends LinkageError {
                 List<ClasspathLibrary> found = new ArrayList<>();
                 for (String group : new TreeSet<>(versions.stringPropertyNames())) {
                     List<String> values = List.of(versions.getProperty(group).split(" +"));
-                    found.add(
-                            new ClasspathLibrary(group, values.get(0), jars(values.subList(1, values.size()), loader)));
+                    found.add(new ClasspathLibrary(group, values.get(0), jars(values.subList(1, values.size()))));
                 }
                 return found;
             } catch (IOException failure) {
@@ -125,7 +119,9 @@ public final class IncompatibleLibraryError extends LinkageError {
             }
         }
 
-        private static Set<String> jars(List<String> classes, ClassLoader loader) throws IOException {
+        private static Set<String> jars(List<String> classes) throws IOException {
+            ClassLoader own = ClasspathLibrary.class.getClassLoader();
+            ClassLoader loader = own == null ? ClassLoader.getSystemClassLoader() : own;
             Set<String> jars = new LinkedHashSet<>();
             for (String name : classes) {
                 String file = name + ".class";

@@ -107,7 +107,7 @@ public record Namespace(Bytes prefix) {
                 .build();
     }
 
-    private ByteString addPrefix(ByteString key) {
+    public ByteString addPrefix(ByteString key) {
         return prefix.toByteString().concat(key);
     }
 }

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * Asynchronous access to keys. Futures complete on callback threads, can be cancelled, and can only fail with a
@@ -47,7 +46,7 @@ public final class AsyncKv {
     }
 
     public CompletableFuture<Optional<KeyValue>> get(Bytes key) {
-        return dispatcher.dispatch(map(send(Get.key(key)), GetResult::first));
+        return dispatcher.dispatch(Futures.map(send(Get.key(key)), GetResult::first));
     }
 
     public CompletableFuture<GetResult> get(Get request) {
@@ -97,11 +96,11 @@ public final class AsyncKv {
     }
 
     CompletableFuture<GetResult> send(Get request) {
-        return map(rpc.range(namespace.addPrefix(request.request()), timeout), decoder::get);
+        return Futures.map(rpc.range(namespace.addPrefix(request.request()), timeout), decoder::get);
     }
 
     CompletableFuture<PutResult> send(Put request) {
-        return map(rpc.put(namespace.addPrefix(request.request()), timeout), decoder::put);
+        return Futures.map(rpc.put(namespace.addPrefix(request.request()), timeout), decoder::put);
     }
 
     /**
@@ -111,7 +110,7 @@ public final class AsyncKv {
      */
     @Internal
     public CompletableFuture<DeleteResult> send(Delete request) {
-        return map(rpc.delete(namespace.addPrefix(request.request()), timeout), decoder::delete);
+        return Futures.map(rpc.delete(namespace.addPrefix(request.request()), timeout), decoder::delete);
     }
 
     /**
@@ -121,18 +120,13 @@ public final class AsyncKv {
      */
     @Internal
     public CompletableFuture<TxnResult> send(Txn request) {
-        return map(rpc.txn(namespace.addPrefix(request.request()), timeout), decoder::txn);
+        return Futures.map(rpc.txn(namespace.addPrefix(request.request()), timeout), decoder::txn);
     }
 
     CompletableFuture<Void> sendCompaction(long revision) {
         CompactionRequest request =
                 CompactionRequest.newBuilder().setRevision(revision).build();
-        CompletableFuture<?> response = rpc.compact(request, timeout);
-        return Futures.propagateCancellation(response, response.thenApply(done -> null));
-    }
-
-    private static <M, A> CompletableFuture<A> map(CompletableFuture<M> response, Function<M, A> mapper) {
-        return Futures.propagateCancellation(response, response.thenApply(mapper));
+        return Futures.map(rpc.compact(request, timeout), done -> null);
     }
 
     List<Endpoint> endpoints() {

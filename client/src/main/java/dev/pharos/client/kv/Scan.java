@@ -44,21 +44,31 @@ public final class Scan implements AutoCloseable {
 
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
+    /** Most ranges are smaller and need only one call. */
+    private static final int FIRST_KEYS = 100;
+
+    private static final int MAX_KEYS = 1000;
+    private static final int PAGE_BYTES = 1 << 20;
+
+    /** Whoever writes the keys chooses their size, so a larger page is dropped and requested again with fewer keys. */
+    private static final int MAX_PAGE_BYTES = 4 << 20;
+
     private final KvRpc rpc;
     private final ResultDecoder decoder;
     private final Duration timeout;
     private final CallbackDispatcher dispatcher;
-    private final PagedRangeReader pageReader;
 
     /** The range that has not been read yet, at a fixed revision after the first page. */
     private RangeRequest remaining;
 
+    private long pageSize = FIRST_KEYS;
     private boolean isStarted;
     private boolean usesStream = true;
     private boolean isFinished;
 
     private volatile @Nullable StreamedRangeReader streamReader;
     private volatile CompletableFuture<?> pendingPage = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<?> pendingCall = CompletableFuture.completedFuture(null);
     private volatile boolean isClosed;
 
     Scan(KvRpc rpc, RangeRequest range, ResultDecoder decoder, Duration timeout, CallbackDispatcher dispatcher) {
@@ -67,7 +77,6 @@ public final class Scan implements AutoCloseable {
         this.decoder = decoder;
         this.timeout = timeout;
         this.dispatcher = dispatcher;
-        this.pageReader = new PagedRangeReader(rpc, timeout);
     }
 
     /**
@@ -94,7 +103,7 @@ public final class Scan implements AutoCloseable {
         }
         // The first page tells the revision. A stream doesn't report it until its end.
         CompletableFuture<List<KeyValue>> page =
-                (isStarted && usesStream ? fetchFromStream() : pageReader.next(remaining)).thenApply(this::toKeyValues);
+                (isStarted && usesStream ? fetchFromStream() : fetchWithUnaryCall()).thenApply(this::toKeyValues);
         pendingPage = page;
         detach(page.whenComplete((pairs, failure) -> {
             if (isClosed || page.isCancelled()) {
@@ -114,8 +123,40 @@ public final class Scan implements AutoCloseable {
         return reader.next().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).exceptionallyCompose(failure -> {
             usesStream = false;
             closeStream();
-            return isClosed ? CompletableFuture.failedFuture(failure) : pageReader.next(remaining);
+            return isClosed ? CompletableFuture.failedFuture(failure) : fetchWithUnaryCall();
         });
+    }
+
+    /** The size of the last page determines how many keys the next one requests. */
+    private CompletableFuture<Page> fetchWithUnaryCall() {
+        long max = remaining.getLimit() == 0 ? pageSize : Math.min(pageSize, remaining.getLimit());
+        CompletableFuture<RangeResponse> call = rpc.range(
+                remaining.toBuilder().setLimit(max).build(), timeout, max > 1 ? MAX_PAGE_BYTES : Integer.MAX_VALUE);
+        pendingCall = call;
+        return call.thenApply(this::toPage).exceptionallyCompose(thrown -> {
+            Throwable failure = CompletionCause.of(thrown);
+            if (max > 1 && RpcRequest.isResponseTooLarge(failure)) {
+                pageSize = Math.max(1, max / 16);
+                return fetchWithUnaryCall();
+            }
+            return CompletableFuture.failedFuture(withCompactionHint(failure, remaining.getRevision()));
+        });
+    }
+
+    private Page toPage(RangeResponse response) {
+        long fittingKeys = pageSize * PAGE_BYTES / Math.max(1, response.getSerializedSize());
+        pageSize = Math.max(1, Math.min(MAX_KEYS, fittingKeys));
+        return new Page(response, !response.getMore());
+    }
+
+    /** Servers report that a revision was compacted, but neither which one nor what to do. */
+    private static Throwable withCompactionHint(Throwable failure, long revision) {
+        if (!(failure instanceof CallFailedException callFailure) || !callFailure.is(EtcdError.COMPACTED)) {
+            return failure;
+        }
+        String reason = "the scan reads revision " + revision + ", which was compacted; start a new scan";
+        return CallFailedException.of(
+                callFailure.status().withCause(new IllegalStateException(reason)), Outcome.NOT_APPLIED);
     }
 
     private List<KeyValue> toKeyValues(Page page) {
@@ -141,7 +182,7 @@ public final class Scan implements AutoCloseable {
     private void closeStream() {
         StreamedRangeReader reader = streamReader;
         if (reader != null) {
-            reader.close();
+            reader.stream.close();
         }
     }
 
@@ -150,115 +191,40 @@ public final class Scan implements AutoCloseable {
     public void close() {
         isClosed = true;
         closeStream();
-        pageReader.close();
-    }
-
-    /**
-     * Reads a range with unary calls. The size of the last page determines how many keys the next one requests. Owner:
-     * that of its {@link Scan}.
-     */
-    private static final class PagedRangeReader implements AutoCloseable {
-        /** Most ranges are smaller and need only one call. */
-        private static final int FIRST_KEYS = 100;
-
-        private static final int MAX_KEYS = 1000;
-        private static final int PAGE_BYTES = 1 << 20;
-
-        /**
-         * Whoever writes the keys chooses their size, so a larger page is dropped and requested again with fewer keys.
-         */
-        private static final int MAX_PAGE_BYTES = 4 << 20;
-
-        private final KvRpc rpc;
-        private final Duration timeout;
-        private long pageSize = FIRST_KEYS;
-        private volatile @Nullable CompletableFuture<?> pendingCall;
-
-        PagedRangeReader(KvRpc rpc, Duration timeout) {
-            this.rpc = rpc;
-            this.timeout = timeout;
-        }
-
-        /** Reads the first page of the remaining range. */
-        CompletableFuture<Scan.Page> next(RangeRequest remaining) {
-            long max = remaining.getLimit() == 0 ? pageSize : Math.min(pageSize, remaining.getLimit());
-            CompletableFuture<RangeResponse> call = rpc.range(
-                    remaining.toBuilder().setLimit(max).build(), timeout, max > 1 ? MAX_PAGE_BYTES : Integer.MAX_VALUE);
-            pendingCall = call;
-            return call.thenApply(this::toPage).exceptionallyCompose(thrown -> {
-                Throwable failure = CompletionCause.of(thrown);
-                if (max > 1 && RpcRequest.isResponseTooLarge(failure)) {
-                    pageSize = Math.max(1, max / 16);
-                    return next(remaining);
-                }
-                return CompletableFuture.failedFuture(withCompactionHint(failure, remaining.getRevision()));
-            });
-        }
-
-        private Scan.Page toPage(RangeResponse response) {
-            long fittingKeys = pageSize * PAGE_BYTES / Math.max(1, response.getSerializedSize());
-            pageSize = Math.max(1, Math.min(MAX_KEYS, fittingKeys));
-            return new Scan.Page(response, !response.getMore());
-        }
-
-        /** Servers report that a revision was compacted, but neither which one nor what to do. */
-        private static Throwable withCompactionHint(Throwable failure, long revision) {
-            if (!(failure instanceof CallFailedException callFailure) || !callFailure.is(EtcdError.COMPACTED)) {
-                return failure;
-            }
-            String reason = "the scan reads revision " + revision + ", which was compacted; start a new scan";
-            return CallFailedException.of(
-                    callFailure.status().withCause(new IllegalStateException(reason)), Outcome.NOT_APPLIED);
-        }
-
-        /** Cancels a call in progress. */
-        @Override
-        public void close() {
-            CompletableFuture<?> call = pendingCall;
-            if (call != null) {
-                call.cancel(false);
-            }
-        }
+        pendingCall.cancel(false);
     }
 
     /**
      * Reads a range from the server's RangeStream. A message is requested only when the reader wants the next page, so
      * a slow reader slows down the server (backpressure). Owner: that of its {@link Scan}.
      */
-    private static final class StreamedRangeReader implements AutoCloseable {
+    private static final class StreamedRangeReader implements StreamListener<RangeStreamResponse> {
         private final RequestStream<RangeRequest> stream;
-        private final CompletableFuture<Scan.Page> endOfStream = new CompletableFuture<>();
-        private volatile CompletableFuture<Scan.Page> requestedPage = endOfStream;
+        private final CompletableFuture<Page> endOfStream = new CompletableFuture<>();
+        private volatile CompletableFuture<Page> requestedPage = endOfStream;
 
         StreamedRangeReader(KvRpc rpc, RangeRequest request) {
-            this.stream = rpc.rangeStream(request, new PageListener());
+            this.stream = rpc.rangeStream(request, this);
         }
 
         /** Call this only after the previous page has arrived. */
-        CompletableFuture<Scan.Page> next() {
-            CompletableFuture<Scan.Page> page = new CompletableFuture<>();
+        CompletableFuture<Page> next() {
+            CompletableFuture<Page> page = new CompletableFuture<>();
             requestedPage = page;
             stream.request(1);
             return page.applyToEither(endOfStream, Function.identity());
         }
 
         @Override
-        public void close() {
-            stream.close();
+        public void onMessage(RangeStreamResponse message) {
+            requestedPage.complete(new Page(message.getRangeResponse(), false));
         }
 
-        private final class PageListener implements StreamListener<RangeStreamResponse> {
-            @Override
-            public void onMessage(RangeStreamResponse message) {
-                requestedPage.complete(new Scan.Page(message.getRangeResponse(), false));
-            }
-
-            @Override
-            public void onEnd(Optional<CallFailedException> failure) {
-                failure.ifPresentOrElse(
-                        endOfStream::completeExceptionally,
-                        () -> endOfStream.complete(new Scan.Page(RangeResponse.getDefaultInstance(), true)));
-            }
+        @Override
+        public void onEnd(Optional<CallFailedException> failure) {
+            failure.ifPresentOrElse(
+                    endOfStream::completeExceptionally,
+                    () -> endOfStream.complete(new Page(RangeResponse.getDefaultInstance(), true)));
         }
     }
 }

@@ -5,7 +5,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.Namespace;
-import dev.pharos.client.lease.RenewalRequest.RenewalResult;
+import dev.pharos.client.lease.RenewalQueue.RenewalResult;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.Endpoint;
@@ -150,7 +150,7 @@ public final class AsyncLeases {
     }
 
     private <M, A> CompletableFuture<A> map(CompletableFuture<M> response, Function<M, A> mapper) {
-        return dispatcher.dispatch(Futures.propagateCancellation(response, response.thenApply(mapper)));
+        return dispatcher.dispatch(Futures.map(response, mapper));
     }
 
     /** Undoes a result that arrives after the future was cancelled. */

@@ -38,10 +38,10 @@ public final class KeepAliveLease implements AutoCloseable {
 
     private LeaseValidity validity;
     private @Nullable LeaseLossReason lossReason;
-    private boolean isReleased;
+    private final AtomicBoolean isReleased = new AtomicBoolean();
 
     /** Whether the lease is still included in the gauge of renewed leases. */
-    private boolean isCounted = true;
+    private final AtomicBoolean isCounted = new AtomicBoolean(true);
 
     /** At the last check. Owner: the event loop. */
     private LeaseState lastState = LeaseState.HELD;
@@ -116,11 +116,8 @@ public final class KeepAliveLease implements AutoCloseable {
     }
 
     private boolean stopCounting() {
-        synchronized (this) {
-            if (!isCounted) {
-                return false;
-            }
-            isCounted = false;
+        if (!isCounted.getAndSet(false)) {
+            return false;
         }
         renewalService.metrics().add(ClientMeter.LEASES, -1);
         return true;
@@ -199,11 +196,8 @@ public final class KeepAliveLease implements AutoCloseable {
     }
 
     private boolean release() {
-        synchronized (this) {
-            if (isReleased) {
-                return false;
-            }
-            isReleased = true;
+        if (isReleased.getAndSet(true)) {
+            return false;
         }
         stopCounting();
         renewalService.remove(this);

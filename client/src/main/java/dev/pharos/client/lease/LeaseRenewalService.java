@@ -6,7 +6,8 @@ import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.client.internal.channel.RpcRequest;
-import dev.pharos.client.lease.RenewalRequest.RenewalResult;
+import dev.pharos.client.lease.RenewalQueue.RenewalRequest;
+import dev.pharos.client.lease.RenewalQueue.RenewalResult;
 import dev.pharos.client.lease.RenewalScheduler.SerialScheduler;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
@@ -63,7 +64,7 @@ public final class LeaseRenewalService implements AutoCloseable {
 
     LeaseRenewalService(
             SerialScheduler scheduler,
-            RenewalStream.StreamFactory streamFactory,
+            RenewalQueue.StreamFactory streamFactory,
             LongFunction<CompletableFuture<?>> revocation,
             CallbackDispatcher dispatcher,
             ClientMetrics metrics) {
@@ -113,7 +114,7 @@ public final class LeaseRenewalService implements AutoCloseable {
     CompletableFuture<RenewalResult> renew(long lease, Duration timeout) {
         CompletableFuture<RenewalResult> answer = new CompletableFuture<>();
         boolean isAccepted = scheduler.execute(() -> {
-            RenewalRequest renewal = renewalQueue.enqueue(lease, RenewalRequest.NOW, answer);
+            RenewalRequest renewal = renewalQueue.enqueue(lease, RenewalQueue.NOW, answer);
             Future<?> timeoutTask = scheduler.schedule(scheduler.now() + timeout.toNanos(), () -> {
                 renewalQueue.checkOverdue(renewal, timeout.toNanos() / 2);
                 answer.completeExceptionally(CallFailedException.timeout(Outcome.UNKNOWN, timeout, ""));

@@ -3,7 +3,7 @@ package dev.pharos.client.lease;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.RpcRequest;
-import dev.pharos.client.lease.RenewalRequest.RenewalResult;
+import dev.pharos.client.lease.RenewalQueue.RenewalResult;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.Internal;
@@ -64,8 +64,7 @@ public final class LeaseRpc {
 
     /** Renews a lease once. A response with TTL 0 means that the lease doesn't exist. */
     public CompletableFuture<LeaseKeepAliveResponse> renew(long lease, Duration timeout) {
-        CompletableFuture<RenewalResult> response = renewOnce(lease, timeout);
-        return Futures.propagateCancellation(response, response.thenApply(RenewalResult::message));
+        return Futures.map(renewOnce(lease, timeout), RenewalResult::message);
     }
 
     /** Renews a lease once. After a timeout the exception describes what is wrong with each endpoint. */

@@ -1,22 +1,28 @@
 package dev.pharos.client.lease;
 
-import dev.pharos.client.lease.RenewalRequest.RenewalResult;
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
+import dev.pharos.client.internal.channel.RequestStream;
+import dev.pharos.client.internal.channel.StreamListener;
 import dev.pharos.client.lease.RenewalScheduler.SerialScheduler;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.RetryPolicy;
+import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,14 +37,21 @@ import org.jspecify.annotations.Nullable;
  * A server handles renewals one after the other. So only a few are sent at a time; the others wait here, where the most
  * urgent ones come first. Owner: the event loop.
  */
-final class RenewalQueue implements RenewalStream.RenewalListener {
+final class RenewalQueue {
+    /** The urgency of a renewal that a caller waits for. */
+    static final long NOW = 0;
+
     private static final int MAX_IN_FLIGHT = 128;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
     private static final int MAX_DOUBLINGS = 4;
 
     private final SerialScheduler scheduler;
-    private final RenewalStream.StreamFactory streamFactory;
-    private final NavigableSet<RenewalRequest> waiting = new TreeSet<>(RenewalRequest.BY_URGENCY);
+    private final StreamFactory streamFactory;
+
+    /** The most urgent first, then the oldest. */
+    private final NavigableSet<RenewalRequest> waiting =
+            new TreeSet<>(Comparator.<RenewalRequest>comparingLong(renewal -> renewal.neededBy)
+                    .thenComparingLong(renewal -> renewal.sequence));
 
     /** In the order in which they were sent. */
     private final Queue<RenewalRequest> inFlight = new ArrayDeque<>();
@@ -54,7 +67,7 @@ final class RenewalQueue implements RenewalStream.RenewalListener {
     /** This many renewals are sent one at a time, because one of them was rejected and it is unknown which. */
     private int suspectCount;
 
-    RenewalQueue(SerialScheduler scheduler, RenewalStream.StreamFactory streamFactory) {
+    RenewalQueue(SerialScheduler scheduler, StreamFactory streamFactory) {
         this.scheduler = scheduler;
         this.streamFactory = streamFactory;
     }
@@ -62,13 +75,13 @@ final class RenewalQueue implements RenewalStream.RenewalListener {
     /**
      * Queues the renewal of a lease.
      *
-     * @param neededBy when the renewal is needed at the latest; {@link RenewalRequest#NOW} if a caller waits for it
+     * @param neededBy when the renewal is needed at the latest; {@link #NOW} if a caller waits for it
      * @param answer completes on the event loop
      */
     RenewalRequest enqueue(long lease, long neededBy, CompletableFuture<RenewalResult> answer) {
         RenewalRequest renewal = new RenewalRequest(lease, neededBy, ++lastSequence, answer);
         if (closed) {
-            renewal.fail(CallFailedException.clientClosed(Outcome.UNKNOWN));
+            renewal.answer.completeExceptionally(CallFailedException.clientClosed(Outcome.UNKNOWN));
         } else {
             waiting.add(renewal);
             sendNext();
@@ -79,14 +92,18 @@ final class RenewalQueue implements RenewalStream.RenewalListener {
     /** Cancels a renewal whose result is no longer needed. */
     void cancel(RenewalRequest renewal) {
         waiting.remove(renewal);
-        renewal.cancel();
+        renewal.answer.cancel(false);
     }
 
     /** Goes to another server if this one has been silent for the timeout since the renewal was sent. */
     void checkOverdue(RenewalRequest renewal, long timeout) {
         RenewalStream current = stream;
-        if (current != null && inFlight.contains(renewal)) {
-            current.failOverIfSilent(renewal.sentAt(), timeout);
+        if (current != null
+                && inFlight.contains(renewal)
+                && scheduler.now() - Math.max(renewal.sentAt, current.lastResponseAt) >= timeout) {
+            current.isEnded = true;
+            current.requests.failOver();
+            onClosed(Optional.empty());
         }
     }
 
@@ -96,60 +113,54 @@ final class RenewalQueue implements RenewalStream.RenewalListener {
         }
         RenewalStream current = stream;
         if (current == null) {
-            stream = new RenewalStream(scheduler, streamFactory, this);
-        } else if (current.isReady()) {
+            stream = new RenewalStream();
+        } else if (current.isReady) {
             int limit = suspectCount > 0 ? 1 : MAX_IN_FLIGHT;
             while (!waiting.isEmpty() && inFlight.size() < limit) {
                 RenewalRequest next = waiting.pollFirst();
                 inFlight.add(next);
-                current.send(next.send(scheduler.now()));
+                next.sentAt = scheduler.now();
+                current.requests.send(
+                        LeaseKeepAliveRequest.newBuilder().setID(next.lease).build());
+                current.requests.request(1);
             }
         }
-    }
-
-    @Override
-    public void onReady() {
-        sendNext();
     }
 
     /**
      * If two renewals of a lease are in flight, the response counts for the older one. Its send time is earlier, so the
      * lease's validity is never overestimated.
      */
-    @Override
-    public void onResponse(LeaseKeepAliveResponse answer) {
+    private void onResponse(LeaseKeepAliveResponse answer) {
         failures = 0;
         suspectCount = Math.max(0, suspectCount - 1);
         Optional<RenewalRequest> matching = inFlight.stream()
-                .filter(renewal -> renewal.lease() == answer.getID())
+                .filter(renewal -> renewal.lease == answer.getID())
                 .findFirst();
         matching.ifPresent(renewal -> {
             inFlight.remove(renewal);
-            renewal.complete(answer);
+            renewal.answer.complete(new RenewalResult(renewal.sentAt, answer));
         });
         sendNext();
     }
 
-    @Override
-    public void onClosed(Optional<CallFailedException> failure) {
+    private void onClosed(Optional<CallFailedException> failure) {
         stream = null;
         List<RenewalRequest> unanswered = List.copyOf(inFlight);
         inFlight.clear();
-        unanswered.stream().filter(renewal -> !renewal.isDone()).forEach(waiting::add);
+        unanswered.stream().filter(renewal -> !renewal.answer.isDone()).forEach(waiting::add);
         failure.filter(this::isPermanent).ifPresent(rejection -> onRejected(rejection, unanswered));
         isBackingOff = true;
-        Future<?> unused =
-                scheduler.schedule(scheduler.now() + (RETRY_NANOS << Math.min(failures, MAX_DOUBLINGS)), () -> {
-                    isBackingOff = false;
-                    sendNext();
-                });
+        detach(scheduler.schedule(scheduler.now() + (RETRY_NANOS << Math.min(failures, MAX_DOUBLINGS)), () -> {
+            isBackingOff = false;
+            sendNext();
+        }));
         failures++;
     }
 
     /** An expired auth token is not permanent, unless it happens twice in a row. */
     private boolean isPermanent(CallFailedException failure) {
-        boolean wantsNewToken =
-                failure.error().filter(error -> error.wantsNewToken()).isPresent();
+        boolean wantsNewToken = failure.error().filter(EtcdError::wantsNewToken).isPresent();
         return !RetryPolicy.STREAM.retries(failure.status()) && !(wantsNewToken && failures == 0);
     }
 
@@ -159,7 +170,7 @@ final class RenewalQueue implements RenewalStream.RenewalListener {
      */
     private void onRejected(CallFailedException rejection, List<RenewalRequest> unanswered) {
         if (rejection.code() != Status.Code.PERMISSION_DENIED) {
-            fail(waiting.stream().filter(RenewalRequest::isImmediate).toList(), rejection);
+            fail(waiting.stream().filter(renewal -> renewal.neededBy == NOW).toList(), rejection);
         } else if (unanswered.size() == 1) {
             fail(unanswered, rejection);
         } else {
@@ -169,7 +180,7 @@ final class RenewalQueue implements RenewalStream.RenewalListener {
 
     private void fail(Collection<RenewalRequest> requests, CallFailedException failure) {
         requests.forEach(waiting::remove);
-        requests.forEach(renewal -> renewal.fail(failure));
+        requests.forEach(renewal -> renewal.answer.completeExceptionally(failure));
     }
 
     /** Fails all queued renewals. */
@@ -177,10 +188,87 @@ final class RenewalQueue implements RenewalStream.RenewalListener {
         closed = true;
         RenewalStream current = stream;
         if (current != null) {
-            current.close();
+            current.isEnded = true;
+            current.requests.close();
         }
         waiting.addAll(inFlight);
         inFlight.clear();
         fail(List.copyOf(waiting), CallFailedException.clientClosed(Outcome.UNKNOWN));
+    }
+
+    /** Opens a stream to a serving member. */
+    interface StreamFactory
+            extends Function<StreamListener<LeaseKeepAliveResponse>, RequestStream<LeaseKeepAliveRequest>> {}
+
+    /** One renewal of one lease, from the request to the response. */
+    static final class RenewalRequest {
+        private final long lease;
+        private final long neededBy;
+        private final long sequence;
+        private final CompletableFuture<RenewalResult> answer;
+        private long sentAt;
+
+        private RenewalRequest(long lease, long neededBy, long sequence, CompletableFuture<RenewalResult> answer) {
+            this.lease = lease;
+            this.neededBy = neededBy;
+            this.sequence = sequence;
+            this.answer = answer;
+        }
+    }
+
+    /**
+     * A server's response to a renewal.
+     *
+     * @param sentAt when the renewal was sent, by the clock of the {@code SerialScheduler}
+     */
+    record RenewalResult(long sentAt, LeaseKeepAliveResponse message) {
+        /** False if the lease doesn't exist. */
+        boolean isAlive() {
+            return message.getTTL() > 0;
+        }
+
+        LeaseValidity validity() {
+            return LeaseValidity.ofSeconds(sentAt, message.getTTL());
+        }
+    }
+
+    /** One gRPC stream. It passes its events to the queue on the event loop, and none after it has ended. */
+    private final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
+        private final RequestStream<LeaseKeepAliveRequest> requests = streamFactory.apply(this);
+        private boolean isReady;
+        private boolean isEnded;
+        private long lastResponseAt;
+
+        @Override
+        public void onStart() {
+            runOnScheduler(() -> {
+                isReady = true;
+                sendNext();
+            });
+        }
+
+        @Override
+        public void onMessage(LeaseKeepAliveResponse message) {
+            runOnScheduler(() -> {
+                lastResponseAt = scheduler.now();
+                onResponse(message);
+            });
+        }
+
+        @Override
+        public void onEnd(Optional<CallFailedException> failure) {
+            runOnScheduler(() -> {
+                isEnded = true;
+                onClosed(failure);
+            });
+        }
+
+        private void runOnScheduler(Runnable task) {
+            scheduler.execute(() -> {
+                if (!isEnded) {
+                    task.run();
+                }
+            });
+        }
     }
 }

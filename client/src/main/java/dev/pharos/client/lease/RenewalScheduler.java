@@ -2,7 +2,8 @@ package dev.pharos.client.lease;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
-import dev.pharos.client.lease.RenewalRequest.RenewalResult;
+import dev.pharos.client.lease.RenewalQueue.RenewalRequest;
+import dev.pharos.client.lease.RenewalQueue.RenewalResult;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import java.util.Comparator;
@@ -53,9 +54,8 @@ final class RenewalScheduler {
 
     /** A lease and the time of its next check. */
     private static final class ScheduledLease {
-        static final Comparator<ScheduledLease> BY_TIME = Comparator.comparingLong(
-                        (ScheduledLease scheduledLease) -> scheduledLease.when)
-                .thenComparingLong(scheduledLease -> scheduledLease.sequence);
+        static final Comparator<ScheduledLease> BY_TIME = Comparator.comparingLong((ScheduledLease entry) -> entry.when)
+                .thenComparingLong(entry -> entry.sequence);
 
         private final KeepAliveLease lease;
         private final long sequence;
@@ -72,17 +72,17 @@ final class RenewalScheduler {
     }
 
     void add(KeepAliveLease lease) {
-        ScheduledLease scheduledLease = new ScheduledLease(lease, ++lastSequence);
-        scheduledLeases.put(lease, scheduledLease);
-        scheduleRenewal(scheduledLease);
+        ScheduledLease entry = new ScheduledLease(lease, ++lastSequence);
+        scheduledLeases.put(lease, entry);
+        scheduleRenewal(entry);
     }
 
     void remove(KeepAliveLease lease) {
-        ScheduledLease scheduledLease = scheduledLeases.remove(lease);
-        if (scheduledLease != null) {
-            byTime.remove(scheduledLease);
-            RenewalRequest pending = scheduledLease.pendingRenewal;
-            scheduledLease.pendingRenewal = null;
+        ScheduledLease entry = scheduledLeases.remove(lease);
+        if (entry != null) {
+            byTime.remove(entry);
+            RenewalRequest pending = entry.pendingRenewal;
+            entry.pendingRenewal = null;
             if (pending != null) {
                 renewalQueue.cancel(pending);
             }
@@ -93,20 +93,20 @@ final class RenewalScheduler {
         return List.copyOf(scheduledLeases.keySet());
     }
 
-    private void scheduleRenewal(ScheduledLease scheduledLease) {
-        LeaseValidity validity = scheduledLease.lease.refresh(scheduler.now());
+    private void scheduleRenewal(ScheduledLease entry) {
+        LeaseValidity validity = entry.lease.refresh(scheduler.now());
         if (validity.isExpired()) {
-            remove(scheduledLease.lease);
+            remove(entry.lease);
         } else {
-            long when = validity.nextRenewal(scheduledLease.lease.id());
-            schedule(scheduledLease, when + TICK_NANOS - when % TICK_NANOS);
+            long when = validity.nextRenewal(entry.lease.id());
+            schedule(entry, when + TICK_NANOS - when % TICK_NANOS);
         }
     }
 
-    private void schedule(ScheduledLease scheduledLease, long when) {
-        byTime.remove(scheduledLease);
-        scheduledLease.when = when;
-        byTime.add(scheduledLease);
+    private void schedule(ScheduledLease entry, long when) {
+        byTime.remove(entry);
+        entry.when = when;
+        byTime.add(entry);
         scheduleTimer();
     }
 
@@ -117,12 +117,12 @@ final class RenewalScheduler {
         long at = Math.max(byTime.first().when, scheduler.now() + MIN_INTERVAL_NANOS);
         if (at < wakeAt) {
             wakeAt = at;
-            Future<?> unused = scheduler.schedule(at, () -> {
+            detach(scheduler.schedule(at, () -> {
                 if (wakeAt == at) {
                     wakeAt = Long.MAX_VALUE;
                     runDue();
                 }
-            });
+            }));
         }
     }
 
@@ -134,40 +134,40 @@ final class RenewalScheduler {
         scheduleTimer();
     }
 
-    private void check(ScheduledLease scheduledLease, long now) {
-        LeaseValidity validity = scheduledLease.lease.refresh(now);
+    private void check(ScheduledLease entry, long now) {
+        LeaseValidity validity = entry.lease.refresh(now);
         if (validity.isExpired()) {
-            remove(scheduledLease.lease);
+            remove(entry.lease);
             return;
         }
-        RenewalRequest pending = scheduledLease.pendingRenewal;
+        RenewalRequest pending = entry.pendingRenewal;
         if (pending == null) {
-            renew(scheduledLease, validity);
+            renew(entry, validity);
         } else {
             renewalQueue.checkOverdue(pending, validity.responseTimeout());
         }
-        schedule(scheduledLease, validity.nextCheck(now));
+        schedule(entry, validity.nextCheck(now));
     }
 
-    private void renew(ScheduledLease scheduledLease, LeaseValidity validity) {
+    private void renew(ScheduledLease entry, LeaseValidity validity) {
         CompletableFuture<RenewalResult> answer = new CompletableFuture<>();
-        RenewalRequest pending = renewalQueue.enqueue(scheduledLease.lease.id(), validity.expiresAt(), answer);
-        scheduledLease.pendingRenewal = pending;
-        detach(answer.whenComplete((renewalResult, failure) -> {
-            if (scheduledLease.pendingRenewal == pending) {
-                scheduledLease.pendingRenewal = null;
-                applyResult(scheduledLease.lease, renewalResult);
-                scheduleRenewal(scheduledLease);
+        RenewalRequest pending = renewalQueue.enqueue(entry.lease.id(), validity.expiresAt(), answer);
+        entry.pendingRenewal = pending;
+        detach(answer.whenComplete((result, failure) -> {
+            if (entry.pendingRenewal == pending) {
+                entry.pendingRenewal = null;
+                applyResult(entry.lease, result);
+                scheduleRenewal(entry);
             }
         }));
     }
 
-    /** @param renewalResult null if the renewal was rejected */
-    private void applyResult(KeepAliveLease lease, @Nullable RenewalResult renewalResult) {
-        if (renewalResult == null) {
+    /** @param result null if the renewal was rejected */
+    private void applyResult(KeepAliveLease lease, @Nullable RenewalResult result) {
+        if (result == null) {
             lease.markLost(LeaseLossReason.RENEWAL_REJECTED);
-        } else if (renewalResult.isAlive()) {
-            lease.extend(renewalResult.validity());
+        } else if (result.isAlive()) {
+            lease.extend(result.validity());
             metrics.add(ClientMeter.RENEWALS, 1);
         } else {
             lease.markLost(LeaseLossReason.EXPIRED_OR_REVOKED);

@@ -9,8 +9,6 @@ import dev.pharos.wire.proto.v3electionpb.CampaignResponse;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
 import dev.pharos.wire.proto.v3electionpb.LeaderRequest;
 import dev.pharos.wire.proto.v3electionpb.LeaderResponse;
-import dev.pharos.wire.proto.v3electionpb.ProclaimRequest;
-import dev.pharos.wire.proto.v3electionpb.ProclaimResponse;
 import dev.pharos.wire.proto.v3electionpb.ResignRequest;
 import dev.pharos.wire.proto.v3electionpb.ResignResponse;
 import java.time.Duration;
@@ -42,17 +40,9 @@ public final class ElectionRpc {
                         : RpcRequest.idempotent(ElectionGrpc.getCampaignMethod(), request, timeout));
     }
 
-    CompletableFuture<ProclaimResponse> proclaim(ProclaimRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(ElectionGrpc.getProclaimMethod(), request, timeout));
-    }
-
-    CompletableFuture<LeaderResponse> leader(LeaderRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(ElectionGrpc.getLeaderMethod(), request, timeout));
-    }
-
     /** Streams the current leader and every later leader or proclaimed value. The stream fails with its server. */
     public ResponseStream<LeaderResponse> observe(LeaderRequest request) {
-        return ResponseStream.open(channel, ElectionGrpc.getObserveMethod(), request, LeaderRequirement.REQUIRED);
+        return new ResponseStream<>(channel, ElectionGrpc.getObserveMethod(), request, LeaderRequirement.REQUIRED);
     }
 
     public CompletableFuture<ResignResponse> resign(ResignRequest request, Duration timeout) {

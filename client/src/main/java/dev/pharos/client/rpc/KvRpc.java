@@ -71,7 +71,7 @@ public final class KvRpc {
 
     /** Streams a range in several messages. Supported by etcd since 3.7 and by Pharos. */
     public ResponseStream<RangeStreamResponse> rangeStream(RangeRequest request) {
-        return ResponseStream.open(channel, KVGrpc.getRangeStreamMethod(), request, LeaderRequirement.NOT_REQUIRED);
+        return new ResponseStream<>(channel, KVGrpc.getRangeStreamMethod(), request, LeaderRequirement.NOT_REQUIRED);
     }
 
     /**

@@ -62,7 +62,7 @@ public final class MaintenanceRpc {
     /** Streams a snapshot of the member's database, followed by its hash. */
     public ResponseStream<SnapshotResponse> snapshot() {
         SnapshotRequest request = SnapshotRequest.getDefaultInstance();
-        return ResponseStream.open(
+        return new ResponseStream<>(
                 channel, MaintenanceGrpc.getSnapshotMethod(), request, LeaderRequirement.NOT_REQUIRED);
     }
 }

@@ -25,19 +25,12 @@ public final class ResponseStream<A> implements AutoCloseable {
 
     private final RequestStream<?> stream;
 
-    private ResponseStream(StreamOpener<A> opener) {
-        this.stream = opener.open(new SignalListener());
-        stream.request(PREFETCH);
-    }
-
-    static <Q, A> ResponseStream<A> open(
-            ClusterChannel channel, MethodDescriptor<Q, A> method, Q request, LeaderRequirement leaderRequirement) {
-        return new ResponseStream<>(listener -> {
-            RequestStream<Q> opened = channel.open(method, listener, leaderRequirement);
-            opened.send(request);
-            opened.halfClose();
-            return opened;
-        });
+    <Q> ResponseStream(ClusterChannel channel, MethodDescriptor<Q, A> method, Q request, LeaderRequirement leader) {
+        RequestStream<Q> opened = channel.open(method, new SignalListener(), leader);
+        opened.send(request);
+        opened.halfClose();
+        opened.request(PREFETCH);
+        this.stream = opened;
     }
 
     /**
@@ -65,10 +58,6 @@ public final class ResponseStream<A> implements AutoCloseable {
     @Override
     public void close() {
         stream.close();
-    }
-
-    private interface StreamOpener<A> {
-        RequestStream<?> open(StreamListener<A> listener);
     }
 
     /** A message, or the end of the stream with an optional failure. */

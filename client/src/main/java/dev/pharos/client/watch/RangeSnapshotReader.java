@@ -2,19 +2,16 @@ package dev.pharos.client.watch;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.kv.Scan;
-import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.rpc.KvRpc;
-import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.value.KeyRange;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,12 +41,35 @@ final class RangeSnapshotReader {
 
     /** Reads all keys page by page. Cancelling the future stops reading. */
     CompletableFuture<GetResult> read(Get request) {
-        return new PagedRead(kv.scan(request), null).start();
+        List<KeyValue> pairs = new ArrayList<>();
+        return Futures.map(
+                stream(request, pairs::add), all -> new GetResult(all.revision(), pairs, all.count(), false));
     }
 
     /** Passes all keys to a consumer. The result has only their revision and their count. */
     CompletableFuture<GetResult> stream(Get request, Consumer<KeyValue> consumer) {
-        return new PagedRead(kv.scan(request), consumer).start();
+        CompletableFuture<GetResult> result = new CompletableFuture<>();
+        readPages(kv.scan(request), consumer, 0, result);
+        return result;
+    }
+
+    private void readPages(Scan scan, Consumer<KeyValue> consumer, long count, CompletableFuture<GetResult> result) {
+        detach(limiter.submit(scan::next)
+                .thenAccept(page -> {
+                    if (page.isEmpty()) {
+                        result.complete(new GetResult(scan.revision(), List.of(), count, false));
+                    } else if (result.isDone()) {
+                        scan.close();
+                    } else {
+                        page.forEach(consumer);
+                        readPages(scan, consumer, count + page.size(), result);
+                    }
+                })
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        result.completeExceptionally(failure);
+                    }
+                }));
     }
 
     /** Counts the keys at a revision; 0 for the current one. */
@@ -80,54 +100,6 @@ final class RangeSnapshotReader {
         return limiter.submit(() -> rpc.range(count, TIMEOUT)).thenApply(answer -> ClusterEpoch.of(answer.getHeader()));
     }
 
-    /** Converts the failure of one of this class's futures. */
-    static CallFailedException failure(Throwable thrown) {
-        Throwable cause = CompletionCause.of(thrown);
-        return cause instanceof CallFailedException callFailure
-                ? callFailure
-                : CallFailedException.of(Status.fromThrowable(cause), Outcome.UNKNOWN);
-    }
-
-    /** Reads one page after the other. */
-    private final class PagedRead {
-        private final Scan scan;
-        private final List<KeyValue> pairs = new ArrayList<>();
-        private final CompletableFuture<GetResult> result = new CompletableFuture<>();
-
-        private final Consumer<KeyValue> consumer;
-        private long count;
-
-        PagedRead(Scan scan, @Nullable Consumer<KeyValue> consumer) {
-            this.scan = scan;
-            this.consumer = consumer == null ? pairs::add : consumer;
-        }
-
-        CompletableFuture<GetResult> start() {
-            readNext();
-            return result;
-        }
-
-        void readNext() {
-            detach(limiter.submit(scan::next)
-                    .thenAccept(page -> {
-                        if (page.isEmpty()) {
-                            result.complete(new GetResult(scan.revision(), pairs, count, false));
-                        } else if (result.isDone()) {
-                            scan.close();
-                        } else {
-                            count += page.size();
-                            page.forEach(consumer);
-                            readNext();
-                        }
-                    })
-                    .whenComplete((done, failure) -> {
-                        if (failure != null) {
-                            result.completeExceptionally(failure);
-                        }
-                    }));
-        }
-    }
-
     /**
      * Limits the number of concurrent calls; the others wait in order of submission. This protects the servers when
      * thousands of watches start or resynchronise at the same time. Thread-safe.
@@ -150,14 +122,14 @@ final class RangeSnapshotReader {
         <A> CompletableFuture<A> submit(Supplier<CompletableFuture<A>> call) {
             CompletableFuture<A> answer = new CompletableFuture<>();
             synchronized (this) {
-                waiting.add(() -> call(call).whenComplete((value, failure) -> {
+                waiting.add(() -> detach(call(call).whenComplete((value, failure) -> {
                     release();
                     if (failure == null) {
                         answer.complete(value);
                     } else {
                         answer.completeExceptionally(failure);
                     }
-                }));
+                })));
             }
             startWaiting();
             return answer;

@@ -24,10 +24,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 @Internal
 public final class WatchClient implements AutoCloseable {
-    private final ResumingWatchStream stream;
-    private final RangeSnapshotReader reader;
-    private final Namespace namespace;
-    private final CallbackDispatcher dispatcher;
+    final ResumingWatchStream stream;
+    final RangeSnapshotReader reader;
+    final Namespace namespace;
+    final CallbackDispatcher dispatcher;
     private final ClientMetrics metrics;
     private final Set<WatchSession> sessions = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
@@ -55,22 +55,6 @@ public final class WatchClient implements AutoCloseable {
         }
         session.execute(session::start);
         return new Watcher(session, dispatcher);
-    }
-
-    ResumingWatchStream stream() {
-        return stream;
-    }
-
-    RangeSnapshotReader reader() {
-        return reader;
-    }
-
-    Namespace namespace() {
-        return namespace;
-    }
-
-    CallbackDispatcher dispatcher() {
-        return dispatcher;
     }
 
     /**

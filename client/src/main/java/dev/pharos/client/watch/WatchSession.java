@@ -2,7 +2,7 @@ package dev.pharos.client.watch;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
-import dev.pharos.client.internal.watch.ResumingWatchStream;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.watch.SelectiveListener;
 import dev.pharos.client.internal.watch.StreamWatch;
 import dev.pharos.client.internal.watch.WatchNotification;
@@ -42,7 +42,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the events of one watch to its listener, in order and without gaps, and resynchronises after a compaction.
- * The package page shows the states.
+ *
+ * <pre>
+ *   read snapshot --&gt; watch --next events compacted--&gt; read current keys, deliver difference --&gt; watch
+ *        ^              |
+ *        |              +-- buffer full --&gt; cancelled until the listener has caught up --&gt; watch
+ *        |              |
+ *        +--------------+ another history: a backup was restored
+ * </pre>
+ *
+ * <p>The listener always knows the state at {@link #deliveredRevision}, and {@link KnownKeys} summarises that state. So
+ * the watch on the servers can be dropped at any time and opened again from there, and a slow listener never holds up
+ * the stream that all watches share. If the events in between are gone, a read and the known keys yield the difference.
  *
  * <p>All steps run one after the other on callback threads and own the fields. Each step calls the listener last, since
  * it may block or throw.
@@ -61,7 +72,7 @@ final class WatchSession {
     private final WatchStartPolicy startPolicy;
     private final Executor executor;
     private final KnownKeys known;
-    private final CatchUpRequests catchUpRequests = new CatchUpRequests();
+    private final Queue<PendingCatchUp> catchUps = new ConcurrentLinkedQueue<>();
     private final CatchUpBuffer buffer = new CatchUpBuffer();
     private final CompletableFuture<Long> ready = new CompletableFuture<>();
     private final CompletableFuture<Boolean> created = new CompletableFuture<>();
@@ -75,7 +86,7 @@ final class WatchSession {
     private boolean isOverQuota;
 
     /** The open watch, or the last one. */
-    private volatile BufferedWatch watch = new BufferedWatch(this, ClusterEpoch.UNKNOWN);
+    private volatile BufferedWatch watch = new BufferedWatch(ClusterEpoch.UNKNOWN);
 
     private volatile @Nullable CompletableFuture<?> pendingRead;
     private volatile boolean isEnded;
@@ -90,7 +101,7 @@ final class WatchSession {
         this.listener = listener;
         this.client = client;
         this.startPolicy = startPolicy;
-        this.executor = client.dispatcher().serialExecutor();
+        this.executor = client.dispatcher.serialExecutor();
         this.known = new KnownKeys(!options.has(Option.FAIL_ON_COMPACTION) && !(listener instanceof SelectiveListener));
     }
 
@@ -128,8 +139,8 @@ final class WatchSession {
      */
     private CompletableFuture<GetResult> readKeys(long revision) {
         return options.has(Option.FAIL_ON_COMPACTION)
-                ? client.reader().count(options.keys(), revision)
-                : client.reader().read(allKeys().keysOnly().atRevision(revision));
+                ? client.reader.count(options.keys(), revision)
+                : client.reader.read(allKeys().keysOnly().atRevision(revision));
     }
 
     private Get allKeys() {
@@ -155,9 +166,9 @@ final class WatchSession {
         CompletableFuture<GetResult> state;
         if (listener instanceof SelectiveListener selective) {
             selective.onLoadStarted();
-            state = client.reader().stream(allKeys(), selective::onLoaded);
+            state = client.reader.stream(allKeys(), selective::onLoaded);
         } else {
-            state = client.reader().read(allKeys());
+            state = client.reader.read(allKeys());
         }
         read(state, this::deliverSnapshot, failure -> retry(failure, this::deliverSnapshot));
     }
@@ -176,21 +187,21 @@ final class WatchSession {
     }
 
     /** Watches from the last delivered revision. Closes the previous watch first. */
-    void openWatch() {
-        openWatch(watch.epoch());
+    private void openWatch() {
+        openWatch(watch.epoch);
     }
 
     private void openWatch(ClusterEpoch epoch) {
         watch.close();
         buffer.clear();
-        BufferedWatch next = new BufferedWatch(this, epoch);
+        BufferedWatch next = new BufferedWatch(epoch);
         watch = next;
         if (!isEnded) {
             next.open(client.createRequest(options, deliveredRevision + 1));
         }
     }
 
-    void onNotification(WatchNotification notification) {
+    private void onNotification(WatchNotification notification) {
         if (!notification.isEnd()) {
             onNotification(notification.response().orElseThrow());
             return;
@@ -210,7 +221,7 @@ final class WatchSession {
      * A confirmation carries no time, so it counts from its arrival. One that is overdue may have waited in a buffer
      * for any length of time. It is ignored, and so are those behind it, until {@link #awaitCaughtUp} has succeeded.
      */
-    void onConfirmed(WatchNotification progress, long arrival) {
+    private void onConfirmed(WatchNotification progress, long arrival) {
         onNotification(progress);
         if (arrival - currentAt.get() <= CallHeaders.MAX_CONFIRMATION_GAP.toNanos()) {
             currentAt.accumulateAndGet(arrival, Math::max);
@@ -218,12 +229,8 @@ final class WatchSession {
         }
     }
 
-    ResumingWatchStream stream() {
-        return client.stream();
-    }
-
     /** A watch that was closed and opened again may be on another stream, too. */
-    void onCreated(int generation, boolean isServerBehind) {
+    private void onCreated(int generation, boolean isServerBehind) {
         if (isServerBehind) {
             checkRevision();
         }
@@ -245,7 +252,7 @@ final class WatchSession {
 
     private void onNotification(WatchResponse response) {
         List<WatchEvent> events = response.getEventsList().stream()
-                .map(event -> WatchEvent.of(event, client.namespace()))
+                .map(event -> WatchEvent.of(event, client.namespace))
                 .toList();
         long revision = events.isEmpty()
                 ? response.getHeader().getRevision()
@@ -274,20 +281,20 @@ final class WatchSession {
         BufferedWatch suspectWatch = watch;
         long previous = deliveredRevision;
         Consumer<GetResult> decide = current -> {
-            if (current.revision() < previous && !suspectWatch.isClosed()) {
+            if (current.revision() < previous && !suspectWatch.isClosed) {
                 suspectWatch.close();
                 onEventsLost(CallFailedException.of(EtcdError.FUTURE_REVISION.toStatus(), Outcome.NOT_APPLIED));
             }
         };
-        read(client.reader().count(options.keys(), 0), decide, failure -> retry(failure, this::checkRevision));
+        read(client.reader.count(options.keys(), 0), decide, failure -> retry(failure, this::checkRevision));
     }
 
     /**
      * The watch was resumed on a server with another epoch: a restored cluster, or a partitioned member with old data.
      */
-    void checkClusterEpoch() {
+    private void checkClusterEpoch() {
         watch.close();
-        ClusterEpoch previous = watch.epoch();
+        ClusterEpoch previous = watch.epoch;
         Consumer<ClusterEpoch> decide = current -> {
             if (current.continues(previous)) {
                 retryLater(this::openWatch);
@@ -295,7 +302,7 @@ final class WatchSession {
                 onClusterReplaced();
             }
         };
-        read(client.reader().clusterEpoch(options.keys()), decide, failure -> retry(failure, this::checkClusterEpoch));
+        read(client.reader.clusterEpoch(options.keys()), decide, failure -> retry(failure, this::checkClusterEpoch));
     }
 
     /** The revisions may continue without a gap and still belong to another history. */
@@ -320,7 +327,7 @@ final class WatchSession {
         } else {
             Get written = allKeys().modifiedBetween(oldestChange.getAsLong(), 0).atRevision(current.revision());
             read(
-                    client.reader().read(written),
+                    client.reader.read(written),
                     result -> deliverDifference(current, result.keyValues()),
                     failure -> retry(failure, this::resync));
         }
@@ -333,7 +340,7 @@ final class WatchSession {
     }
 
     private void deliver(Origin origin, List<WatchEvent> events) {
-        if (!catchUpRequests.isEmpty()) {
+        if (!catchUps.isEmpty()) {
             execute(this::completeCatchUps);
         }
         List<WatchEvent> selected = events.stream()
@@ -350,22 +357,36 @@ final class WatchSession {
         long requestedAt = System.nanoTime();
         CompletableFuture<Long> answer = new CompletableFuture<>();
         detach(answer.thenRun(() -> currentAt.accumulateAndGet(requestedAt, Math::max)));
-        detach(client.reader().newest(options.keys()).whenComplete((newest, failure) -> {
+        detach(client.reader.newest(options.keys()).whenComplete((newest, failure) -> {
             if (failure != null) {
                 answer.completeExceptionally(failure);
                 return;
             }
-            catchUpRequests.add(newest, answer);
+            long written = newest.first().map(KeyValue::modRevision).orElse(0L);
+            catchUps.add(new PendingCatchUp(newest.revision(), newest.count(), written, answer));
             execute(this::completeCatchUps);
             if (isEnded) {
-                catchUpRequests.failAll(new CancellationException());
+                failCatchUps(new CancellationException());
             }
         }));
         return answer;
     }
 
+    /** Completes the {@link Watcher#syncAsync} calls whose state the listener has reached. */
     private void completeCatchUps() {
-        buffer.holdUntil(catchUpRequests.completeReached(deliveredRevision, known.count()));
+        catchUps.removeIf(call -> call.answer.isDone());
+        List<PendingCatchUp> reached = catchUps.stream()
+                .filter(call -> call.isReached(deliveredRevision, known.count))
+                .toList();
+        catchUps.removeAll(reached);
+        reached.forEach(call -> call.answer.complete(Math.max(deliveredRevision, call.revision)));
+        reached.forEach(call -> buffer.holdUntil(call.revision));
+    }
+
+    private void failCatchUps(Throwable reason) {
+        for (PendingCatchUp call = catchUps.poll(); call != null; call = catchUps.poll()) {
+            call.answer.completeExceptionally(reason);
+        }
     }
 
     private <T> void read(CompletableFuture<T> answer, Consumer<T> onSuccess, Consumer<CallFailedException> onFailure) {
@@ -374,7 +395,7 @@ final class WatchSession {
             if (cause == null) {
                 onSuccess.accept(result);
             } else {
-                onFailure.accept(RangeSnapshotReader.failure(cause));
+                onFailure.accept(Futures.callFailure(cause, Outcome.UNKNOWN));
             }
         })));
     }
@@ -393,8 +414,7 @@ final class WatchSession {
         if (startPolicy == WatchStartPolicy.ONE_CALL && !created.isDone()) {
             end(failure);
         } else {
-            CompletableFuture.delayedExecutor(QUOTA_RETRY_MILLIS, TimeUnit.MILLISECONDS, this::execute)
-                    .execute(this::openWatch);
+            executeAfter(QUOTA_RETRY_MILLIS, this::openWatch);
         }
     }
 
@@ -410,7 +430,10 @@ final class WatchSession {
     }
 
     private void retryLater(Runnable step) {
-        long delayMillis = RETRY_MILLIS + ThreadLocalRandom.current().nextInt(JITTER_MILLIS);
+        executeAfter(RETRY_MILLIS + ThreadLocalRandom.current().nextInt(JITTER_MILLIS), step);
+    }
+
+    private void executeAfter(long delayMillis, Runnable step) {
         CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, this::execute)
                 .execute(step);
     }
@@ -433,7 +456,7 @@ final class WatchSession {
             lastRead.cancel(false);
         }
         ready.completeExceptionally(reason);
-        catchUpRequests.failAll(reason);
+        failCatchUps(reason);
     }
 
     /**
@@ -448,10 +471,6 @@ final class WatchSession {
 
         KnownKeys(boolean storesKeys) {
             this.storesKeys = storesKeys;
-        }
-
-        long count() {
-            return count;
         }
 
         /** Replaces everything with this state. */
@@ -506,53 +525,14 @@ final class WatchSession {
         }
     }
 
-    /** The pending {@link Watcher#syncAsync} calls of a watch. Thread-safe. */
-    private static final class CatchUpRequests {
-        private final Queue<PendingCatchUp> pending = new ConcurrentLinkedQueue<>();
-
-        /** @param newest the newest of the watched keys, and the number of keys, at the time of the call */
-        void add(GetResult newest, CompletableFuture<Long> answer) {
-            long written = newest.first().map(pair -> pair.modRevision()).orElse(0L);
-            pending.add(new PendingCatchUp(newest.revision(), newest.count(), written, answer));
-        }
-
-        boolean isEmpty() {
-            return pending.isEmpty();
-        }
-
-        /**
-         * Completes the calls whose state the listener has reached.
-         *
-         * @param delivered the revision up to which all events have been delivered
-         * @param knownKeys the number of keys that exist according to these events
-         * @return the highest revision whose state was reported to a caller; 0 if there is none
-         */
-        long completeReached(long delivered, long knownKeys) {
-            pending.removeIf(up -> up.answer.isDone());
-            List<PendingCatchUp> reached = pending.stream()
-                    .filter(up -> up.isReached(delivered, knownKeys))
-                    .toList();
-            pending.removeAll(reached);
-            reached.forEach(up -> up.answer.complete(Math.max(delivered, up.revision)));
-            return reached.stream().mapToLong(PendingCatchUp::revision).max().orElse(0);
-        }
-
-        void failAll(Throwable reason) {
-            pending.removeIf(up -> {
-                up.answer.completeExceptionally(reason);
-                return true;
-            });
-        }
-
-        /**
-         * At {@code revision} there were {@code count} keys, and the last write to them was at {@code written}. A
-         * listener that got this write knows the current value of each of those keys. If it also knows no more keys
-         * than that, it has got all deletions, too.
-         */
-        private record PendingCatchUp(long revision, long count, long written, CompletableFuture<Long> answer) {
-            boolean isReached(long delivered, long knownKeys) {
-                return delivered >= revision || (delivered >= written && knownKeys == count);
-            }
+    /**
+     * At {@code revision} there were {@code count} keys, and the last write to them was at {@code written}. A
+     * listener that got this write knows the current value of each of those keys. If it also knows no more keys
+     * than that, it has got all deletions, too.
+     */
+    private record PendingCatchUp(long revision, long count, long written, CompletableFuture<Long> answer) {
+        boolean isReached(long delivered, long knownKeys) {
+            return delivered >= revision || (delivered >= written && knownKeys == count);
         }
     }
 
@@ -613,10 +593,9 @@ final class WatchSession {
      * A watch on the servers that buffers notifications until its {@link WatchSession} has delivered them. If the
      * buffer is full, it cancels the watch; the session opens a new one after it has delivered the buffer.
      */
-    private static final class BufferedWatch implements Consumer<WatchNotification> {
+    private final class BufferedWatch implements Consumer<WatchNotification> {
         private static final long MAX_BYTES = 1L << 20;
 
-        private final WatchSession session;
         private final AtomicLong waitingBytes = new AtomicLong();
 
         /** No more notifications are accepted. Owned by the event loop. */
@@ -625,39 +604,29 @@ final class WatchSession {
         /** The history that the delivered revisions belong to. */
         private volatile ClusterEpoch epoch;
 
-        private volatile @Nullable StreamWatch watch;
+        private volatile @Nullable StreamWatch streamWatch;
         private volatile boolean isClosed;
 
         /** @param epoch the epoch of the events delivered so far, to continue with them */
-        BufferedWatch(WatchSession session, ClusterEpoch epoch) {
-            this.session = session;
+        BufferedWatch(ClusterEpoch epoch) {
             this.epoch = epoch;
         }
 
         void open(WatchCreateRequest request) {
-            StreamWatch streamWatch =
-                    session.stream().open(request, this, session.options().maxRevisionBytes());
-            watch = streamWatch;
+            StreamWatch opened = client.stream.open(request, this, options.maxRevisionBytes());
+            streamWatch = opened;
             if (isClosed) {
-                streamWatch.cancel();
+                opened.cancel();
             }
         }
 
         /** Cancels the watch and drops everything that has not been delivered yet. */
         void close() {
             isClosed = true;
-            StreamWatch streamWatch = watch;
-            if (streamWatch != null) {
-                streamWatch.cancel();
+            StreamWatch opened = streamWatch;
+            if (opened != null) {
+                opened.cancel();
             }
-        }
-
-        boolean isClosed() {
-            return isClosed;
-        }
-
-        ClusterEpoch epoch() {
-            return epoch;
         }
 
         @Override
@@ -666,13 +635,13 @@ final class WatchSession {
                 return;
             }
             if (notification.isCreation()) {
-                onCreated(notification);
+                checkHistory(notification);
                 return;
             }
             // This stream requests no progress, so the member has sent it as a confirmation.
             if (notification.isProgressOfAll()) {
                 long arrival = System.nanoTime();
-                execute(() -> session.onConfirmed(notification, arrival));
+                executeIfOpen(() -> onConfirmed(notification, arrival));
                 return;
             }
             long size = notification
@@ -680,34 +649,34 @@ final class WatchSession {
                     .map(response -> (long) response.getSerializedSize())
                     .orElse(0L);
             isFull = waitingBytes.addAndGet(size) > MAX_BYTES && !notification.isEnd();
-            execute(() -> {
+            executeIfOpen(() -> {
                 waitingBytes.addAndGet(-size);
-                session.onNotification(notification);
+                onNotification(notification);
             });
             if (isFull) {
                 notification.watch().cancel();
-                execute(session::openWatch);
+                executeIfOpen(WatchSession.this::openWatch);
             }
         }
 
         /**
          * After a reconnect, checks that the server has the same history and is at least as far as the previous one.
          */
-        private void onCreated(WatchNotification notification) {
+        private void checkHistory(WatchNotification notification) {
             ResponseHeader header = notification.response().orElseThrow().getHeader();
             ClusterEpoch current = ClusterEpoch.of(header);
             if (!current.continues(epoch)) {
-                execute(session::checkClusterEpoch);
+                executeIfOpen(WatchSession.this::checkClusterEpoch);
                 return;
             }
             boolean isBehind = header.getRevision() + 1 < notification.watch().nextRevision();
-            int generation = session.stream().generation();
-            execute(() -> session.onCreated(generation, isBehind));
+            int generation = client.stream.generation();
+            executeIfOpen(() -> onCreated(generation, isBehind));
             epoch = current;
         }
 
-        private void execute(Runnable step) {
-            session.execute(() -> {
+        private void executeIfOpen(Runnable step) {
+            execute(() -> {
                 if (!isClosed) {
                     step.run();
                 }

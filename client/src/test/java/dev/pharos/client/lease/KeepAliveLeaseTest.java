@@ -3,7 +3,7 @@ package dev.pharos.client.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.internal.CallbackDispatcher;
-import dev.pharos.client.lease.RenewalRequest.RenewalResult;
+import dev.pharos.client.lease.RenewalQueue.RenewalResult;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.Subscription;
 import io.grpc.Status;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A fake server that responds to renewals when the test tells it to. It has one stream at a time. */
-final class ScriptedRenewalServer implements RenewalStream.StreamFactory {
+final class ScriptedRenewalServer implements RenewalQueue.StreamFactory {
     /** The leases whose renewal has not been answered yet. */
     final Deque<Long> unanswered = new ArrayDeque<>();
 

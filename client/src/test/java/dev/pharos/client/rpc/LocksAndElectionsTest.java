@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.ClientTestBase;
 import dev.pharos.client.Requests;
+import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import dev.pharos.wire.proto.v3electionpb.CampaignRequest;
+import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
 import dev.pharos.wire.proto.v3electionpb.LeaderKey;
 import dev.pharos.wire.proto.v3electionpb.LeaderRequest;
 import dev.pharos.wire.proto.v3electionpb.LeaderResponse;
@@ -66,11 +68,17 @@ final class LocksAndElectionsTest extends ClientTestBase {
                     .setLeader(leadership)
                     .setValue(Requests.bytes("still me"))
                     .build();
-            elections.proclaim(news, Requests.TIMEOUT).join();
+            client.rpc()
+                    .channel()
+                    .call(RpcRequest.nonIdempotent(ElectionGrpc.getProclaimMethod(), news, Requests.TIMEOUT))
+                    .join();
             assertThat(valueOf(leaders)).isEqualTo("still me");
         }
-        assertThat(elections.leader(name, Requests.TIMEOUT).join().getKv().getKey())
-                .isEqualTo(leadership.getKey());
+        LeaderResponse leader = client.rpc()
+                .channel()
+                .call(RpcRequest.idempotent(ElectionGrpc.getLeaderMethod(), name, Requests.TIMEOUT))
+                .join();
+        assertThat(leader.getKv().getKey()).isEqualTo(leadership.getKey());
         ResignRequest end = ResignRequest.newBuilder().setLeader(leadership).build();
         elections.resign(end, Requests.TIMEOUT).join();
     }

@@ -3,6 +3,7 @@ package dev.pharos.raft.codec;
 import dev.pharos.raft.model.MemberSet;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Membership.LeaveMode;
+import java.util.Arrays;
 
 /**
  * Encodes and decodes {@code raftpb.ConfState}. Lists of ids are written unpacked (proto2), but packed ones can be
@@ -44,8 +45,12 @@ public final class MembershipCodec {
                 default -> in.skip();
             }
         }
-        require(disjoint(learners, voters) && disjoint(learners, outgoing), "a learner is a voter too");
-        require(without(nextLearners, outgoing).isEmpty(), "a coming learner is no outgoing voter");
+        require(
+                Arrays.stream(learners.toArray()).noneMatch(voters.union(outgoing)::contains),
+                "a learner is a voter too");
+        require(
+                Arrays.stream(nextLearners.toArray()).allMatch(outgoing::contains),
+                "a coming learner is no outgoing voter");
         require(!outgoing.isEmpty() || leaveMode == LeaveMode.EXPLICIT, "auto_leave outside a joint configuration");
         return new Membership(voters, outgoing, learners, nextLearners, leaveMode);
     }
@@ -62,7 +67,7 @@ public final class MembershipCodec {
         }
         MemberSet all = members;
         ProtoReader packed = in.message();
-        while (!packed.isAtEnd()) {
+        while (packed.remaining() > 0) {
             all = add(all, packed.varint());
         }
         return all;
@@ -71,23 +76,6 @@ public final class MembershipCodec {
     private static MemberSet add(MemberSet members, long member) {
         require(members.size() < MAX_MEMBERS, "more than " + MAX_MEMBERS + " members in one list");
         return members.with(member);
-    }
-
-    private static boolean disjoint(MemberSet some, MemberSet others) {
-        for (int i = 0; i < some.size(); i++) {
-            if (others.contains(some.get(i))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static MemberSet without(MemberSet some, MemberSet others) {
-        MemberSet rest = some;
-        for (int i = 0; i < others.size(); i++) {
-            rest = rest.without(others.get(i));
-        }
-        return rest;
     }
 
     private static void require(boolean holds, String reason) {

@@ -211,7 +211,7 @@ public final class MessageCodec {
         }
 
         private static MessageFields fields(MessageType type, Envelope envelope) {
-            return new MessageFields(type.number(), envelope);
+            return new MessageFields(type.number, envelope);
         }
 
         private static Entry entryWithoutIndex(EntryType type, Payload data) {
@@ -248,10 +248,6 @@ public final class MessageCodec {
 
         MessageType(int number) {
             this.number = number;
-        }
-
-        int number() {
-            return number;
         }
 
         static Optional<MessageType> numbered(long number) {

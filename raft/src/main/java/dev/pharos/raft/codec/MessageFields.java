@@ -89,23 +89,17 @@ final class MessageFields {
                 case LOG_TERM -> logTerm = in.uint64();
                 case INDEX -> index = in.uint64();
                 case ENTRIES -> entries.add(EntryCodec.read(in.message()));
-                default -> fields.readRest(in);
+                case COMMIT -> fields.commit = in.uint64();
+                case SNAPSHOT -> fields.snapshot = SnapshotCodec.read(in.message());
+                case REJECT -> fields.reject = in.bool();
+                case REJECT_HINT -> fields.rejectHint = in.uint64();
+                case CONTEXT -> fields.context = in.payload();
+                default -> in.skip();
             }
         }
         fields.envelope = new Envelope(from, to, term);
         fields.position = new EntryId(logTerm, index);
         fields.entries = List.copyOf(entries);
         return fields;
-    }
-
-    private void readRest(ProtoReader in) {
-        switch (in.field()) {
-            case COMMIT -> commit = in.uint64();
-            case SNAPSHOT -> snapshot = SnapshotCodec.read(in.message());
-            case REJECT -> reject = in.bool();
-            case REJECT_HINT -> rejectHint = in.uint64();
-            case CONTEXT -> context = in.payload();
-            default -> in.skip();
-        }
     }
 }

@@ -86,10 +86,7 @@ public final class ProtoReader {
         switch (wireType) {
             case ProtoWriter.VARINT -> varint();
             case ProtoWriter.FIXED64 -> advance(8);
-            case ProtoWriter.BYTES -> {
-                int length = length();
-                position += length;
-            }
+            case ProtoWriter.BYTES -> advance(length());
             case ProtoWriter.FIXED32 -> advance(4);
             default -> throw malformed("wire type " + wireType + " of field " + field);
         }
@@ -102,11 +99,6 @@ public final class ProtoReader {
 
     public int remaining() {
         return end - position;
-    }
-
-    /** Returns whether everything has been read. Needed for packed numbers, which have no fields. */
-    boolean isAtEnd() {
-        return position == end;
     }
 
     long varint() {

@@ -50,7 +50,7 @@ final class Candidate extends RaftRole {
         } else {
             state.vote.advanceTo(state.vote.term() + 1);
             state.vote.voteFor(state.self);
-            state.clock.hurryLess();
+            state.clock.backOff();
         }
         state.clock.restart();
         candidate.askForVotes();

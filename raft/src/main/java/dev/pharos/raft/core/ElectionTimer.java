@@ -13,10 +13,10 @@ final class ElectionTimer {
     private int timeout;
 
     /** Replaces the timeout, if it is earlier, while the leader is presumed dead. */
-    private int hurried = Integer.MAX_VALUE;
+    private int shortenedTimeout = Integer.MAX_VALUE;
 
     /** For this many more ticks, a campaign that has no result is repeated after {@link #retryTicks}. */
-    private int hurryLeft;
+    private int fastRetryTicksLeft;
 
     private int retryTicks;
 
@@ -28,13 +28,13 @@ final class ElectionTimer {
 
     void elapse(int ticks) {
         elapsed = (int) Math.min(Integer.MAX_VALUE, (long) elapsed + ticks);
-        hurryLeft = Math.max(0, hurryLeft - ticks);
+        fastRetryTicksLeft = Math.max(0, fastRetryTicksLeft - ticks);
     }
 
     /** Restarts with a new random timeout, so that members rarely campaign at the same time (Raft 5.2). */
     void restart() {
         elapsed = 0;
-        hurried = Integer.MAX_VALUE;
+        shortenedTimeout = Integer.MAX_VALUE;
         timeout = electionTicks + random.nextInt(electionTicks);
     }
 
@@ -46,7 +46,7 @@ final class ElectionTimer {
      * @param turn how many members campaign before this one
      */
     void shortenTimeout(int turn) {
-        hurried = electionTicks + 1 + turn * TICKS_PER_TURN;
+        shortenedTimeout = electionTicks + 1 + turn * TICKS_PER_TURN;
     }
 
     /**
@@ -55,25 +55,25 @@ final class ElectionTimer {
      *
      * @param turn makes the timeouts of the members differ
      */
-    void hurry(int turn) {
-        hurryLeft = 2 * electionTicks;
+    void startFastRetries(int turn) {
+        fastRetryTicksLeft = 2 * electionTicks;
         retryTicks = TICKS_PER_TURN + turn;
     }
 
     /** Called for each real vote of this member. Those wait for disks, and a repetition would discard them. */
-    void hurryLess() {
+    void backOff() {
         retryTicks = Math.min(2 * retryTicks, 2 * electionTicks);
     }
 
     /** Restarts with the same timeout, because a leader was heard from. */
     void heardLeader() {
         elapsed = 0;
-        hurryLeft = 0;
-        hurried = Integer.MAX_VALUE;
+        fastRetryTicksLeft = 0;
+        shortenedTimeout = Integer.MAX_VALUE;
     }
 
     boolean isTimeToCampaign() {
-        return elapsed >= Math.min(timeout, hurried) || (hurryLeft > 0 && elapsed >= retryTicks);
+        return elapsed >= Math.min(timeout, shortenedTimeout) || (fastRetryTicksLeft > 0 && elapsed >= retryTicks);
     }
 
     boolean isElectionTimeoutOver() {

@@ -42,6 +42,24 @@ import org.jspecify.annotations.Nullable;
  * order, then takes a {@link Ready} and carries it out. It confirms writes with {@link #persisted} and applied entries
  * with {@link #applied}. Any number of writes and applications may be in progress at the same time. Not thread-safe.
  *
+ * <pre>
+ *                  election timeout            a majority would vote
+ *    +----------+ -----------------> +---------------+ --------> +-----------+
+ *    | Follower |                    | pre-candidate |           | candidate | --+
+ *    +----------+ <----------------- +---------------+           +-----------+   | a majority voted
+ *      ^     ^      rejected, leader found                         |     ^       v
+ *      |     |                                                     |     |   +--------+
+ *      |     +-----------------------------------------------------+     |   | Leader |
+ *      |        rejected, leader found, newer term             asked to  |   +--------+
+ *      |                                                       campaign -+       |
+ *      +-------------------------------------------------------------------------+
+ *            newer term, no response from a majority, or removed from the group
+ * </pre>
+ *
+ * <p>What outlives a role, such as the term, the vote and the log, is in {@link CoreState}. A {@link RaftRole} holds
+ * the rest, and each of its handlers returns the next role, so nothing has to be reset. Time is passed in as ticks and
+ * randomness as a constructor argument, so that a run can be repeated from its seed.
+ *
  * <p>A message that no correct member sends is reported and dropped. If messages show that the group itself violates a
  * guarantee (two leaders in a term, a different entry in place of a committed one), the input methods throw as for any
  * other violated invariant, and the member must stop.
@@ -57,18 +75,18 @@ public final class RaftCore {
             RandomGenerator random) {}
 
     private final CoreState state;
-    private final TermFilter gate;
+    private final TermFilter termFilter;
     private final ReadyBuilder readyBuilder;
     private RaftRole role;
-    private RoleTaken lastTold;
+    private RoleTaken lastReported;
 
     public RaftCore(Start start) {
         Invariant.check(start.self() != 0, "member id 0 means nobody");
         this.state = new CoreState(start);
-        this.gate = new TermFilter(state);
+        this.termFilter = new TermFilter(state);
         this.readyBuilder = new ReadyBuilder(state);
         this.role = new Follower(state, 0);
-        this.lastTold = describeRole();
+        this.lastReported = describeRole();
     }
 
     public void tick() {
@@ -95,7 +113,7 @@ public final class RaftCore {
             state.outbox.addEvent(new ImpossibleMessage(message));
             return;
         }
-        switch (gate.judge(message, role.leader())) {
+        switch (termFilter.judge(message, role.leader())) {
             case NONE -> {}
             case IN -> enter(message.accept(role));
             case IN_NEWER_TERM -> {
@@ -225,7 +243,7 @@ public final class RaftCore {
                 || state.options.reads().mode() == ReadMode.LEASE) {
             role.onUnreachable(member);
         } else if (role instanceof Follower && member != 0 && member == role.leader()) {
-            state.clock.hurry(state.votersBefore(member));
+            state.clock.startFastRetries(state.votersBefore(member));
             enter(state.mayCampaign() ? Candidate.race(state) : Follower.following(state, 0));
         }
     }
@@ -266,8 +284,8 @@ public final class RaftCore {
 
     private void reportRoleChange() {
         RoleTaken current = describeRole();
-        if (!current.equals(lastTold)) {
-            lastTold = current;
+        if (!current.equals(lastReported)) {
+            lastReported = current;
             state.outbox.addEvent(current);
         }
     }
@@ -439,9 +457,9 @@ public final class RaftCore {
 
         private Write handOut(
                 HardState hardState, List<Entry> entries, Optional<Snapshot> install, List<RaftMessage> after) {
-            PersistenceTracker ledger = log.persistence();
-            boolean changed = !hardState.equals(ledger.handedOutState());
-            long number = ledger.handOut(hardState, log.lastIndex());
+            PersistenceTracker persistence = log.persistence();
+            boolean changed = !hardState.equals(persistence.handedOutState());
+            long number = persistence.handOut(hardState, log.lastIndex());
             return new Write(number, changed ? Optional.of(hardState) : Optional.empty(), entries, install, after);
         }
     }

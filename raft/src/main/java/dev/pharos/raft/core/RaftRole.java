@@ -89,7 +89,7 @@ abstract sealed class RaftRole implements RaftMessage.Handler<RaftRole> permits 
         }
         if (!preVote) {
             state.clock.restart();
-            state.clock.hurryLess();
+            state.clock.backOff();
             state.vote.voteFor(request.from());
         }
         answerVote(request, request.term(), Verdict.GRANTED);

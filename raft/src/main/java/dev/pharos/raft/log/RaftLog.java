@@ -23,7 +23,7 @@ public final class RaftLog {
 
     private final TermHistory history;
     private final EntryWindow window;
-    private final PersistenceTracker ledger;
+    private final PersistenceTracker persistence;
     private final ApplyCursor cursor;
     /** Invariants: never decreases; base <= applied <= committed <= last. */
     private long committed;
@@ -49,7 +49,7 @@ public final class RaftLog {
         this.window = new EntryWindow(snapshot.at().index());
         this.snapshot = withoutData(snapshot);
         entries.forEach(window::append);
-        this.ledger = new PersistenceTracker(hardState, window.last());
+        this.persistence = new PersistenceTracker(hardState, window.last());
         this.cursor = new ApplyCursor(applied);
         long known = Math.max(hardState.commit(), snapshot.at().index());
         this.committed = Math.max(Math.max(known, applied), lastChangeButOne(entries));
@@ -76,7 +76,7 @@ public final class RaftLog {
     }
 
     public PersistenceTracker persistence() {
-        return ledger;
+        return persistence;
     }
 
     /** Returns the position before the first entry in memory. */
@@ -173,7 +173,7 @@ public final class RaftLog {
     private void truncateFrom(long index) {
         Invariant.check(index > committed, "a committed entry is never replaced", index, committed);
         window.cutFrom(index);
-        ledger.cutFrom(index);
+        persistence.cutFrom(index);
     }
 
     /**
@@ -202,7 +202,7 @@ public final class RaftLog {
 
     /** Returns the entries that haven't been handed to the disk yet. */
     public List<Entry> unwritten() {
-        return window.slice(ledger.handedOutIndex() + 1, window.last(), Long.MAX_VALUE);
+        return window.slice(persistence.handedOutIndex() + 1, window.last(), Long.MAX_VALUE);
     }
 
     /**
@@ -210,7 +210,7 @@ public final class RaftLog {
      * member's own disk, so a state machine with its own files is never ahead of the log.
      */
     public List<Entry> takeCommitted(long maxBytesUnderWay) {
-        long end = Math.min(committed, ledger.persistedIndex());
+        long end = Math.min(committed, persistence.persistedIndex());
         long room = maxBytesUnderWay - cursor.bytesUnderWay();
         if (cursor.handedOut() >= end || room <= 0 || awaitsRestore()) {
             return List.of();
@@ -287,7 +287,7 @@ public final class RaftLog {
         Invariant.check(at.index() > committed, "a snapshot does not take anything back", at.index(), committed);
         history.restartAt(at);
         window.reset(at.index());
-        ledger.restartAt(at.index());
+        persistence.restartAt(at.index());
         cursor.forgetWaiting();
         committed = at.index();
         snapshot = withoutData(replacement);
@@ -308,7 +308,7 @@ public final class RaftLog {
     /** Returns the snapshot for the state machine as soon as it is on disk. Returns each snapshot only once. */
     public Optional<Snapshot> takeRestore() {
         Snapshot ready = restoring;
-        if (ready == null || ledger.persistedIndex() < ready.at().index()) {
+        if (ready == null || persistence.persistedIndex() < ready.at().index()) {
             return Optional.empty();
         }
         restoring = null;

@@ -1,6 +1,7 @@
 package dev.pharos.raft.model;
 
 import java.util.Arrays;
+import java.util.stream.Collectors;
 
 /** An immutable set of member ids in ascending unsigned order. It uses an array, because groups are small. */
 public final class MemberSet {
@@ -98,10 +99,6 @@ public final class MemberSet {
 
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder("(");
-        for (int i = 0; i < ids.length; i++) {
-            text.append(i == 0 ? "" : " ").append(Long.toUnsignedString(ids[i]));
-        }
-        return text.append(')').toString();
+        return Arrays.stream(ids).mapToObj(Long::toUnsignedString).collect(Collectors.joining(" ", "(", ")"));
     }
 }

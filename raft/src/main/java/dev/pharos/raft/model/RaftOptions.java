@@ -3,12 +3,8 @@ package dev.pharos.raft.model;
 /**
  * The protocol options of a member. Start from {@link #defaults()}; each {@code with} method returns a changed copy.
  */
-public final class RaftOptions {
+public record RaftOptions(Timing timing, Flow flow, Reads reads) {
     private static final long MIB = 1 << 20;
-
-    private final Timing timing;
-    private final Flow flow;
-    private final Reads reads;
 
     /**
      * Timeouts in ticks, the only clock of the protocol. A follower campaigns after {@code electionTicks} to twice as
@@ -58,13 +54,10 @@ public final class RaftOptions {
         }
     }
 
-    private RaftOptions(Timing timing, Flow flow, Reads reads) {
+    public RaftOptions {
         require(
                 reads.leaseMarginTicks() < timing.electionTicks(),
                 "leaseMarginTicks must be smaller than electionTicks");
-        this.timing = timing;
-        this.flow = flow;
-        this.reads = reads;
     }
 
     /**
@@ -88,18 +81,6 @@ public final class RaftOptions {
 
     public RaftOptions with(Reads changed) {
         return new RaftOptions(timing, flow, changed);
-    }
-
-    public Timing timing() {
-        return timing;
-    }
-
-    public Flow flow() {
-        return flow;
-    }
-
-    public Reads reads() {
-        return reads;
     }
 
     private static void require(boolean holds, String rule) {

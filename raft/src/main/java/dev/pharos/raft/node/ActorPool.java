@@ -1,5 +1,6 @@
 package dev.pharos.raft.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.raft.check.OwnerThread;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -28,7 +29,8 @@ final class ActorPool {
     private final List<Worker> workers = new ArrayList<>();
     private final Consumer<Throwable> onFailure;
 
-    /** The one that has worked last is first, because its caches are warm. Guarded by {@code this}. */
+    /** The one that has worked last is first, because its caches are warm. */
+    @GuardedBy("this")
     private final Deque<Worker> idle = new ArrayDeque<>();
 
     private volatile boolean isEnded;
@@ -39,7 +41,7 @@ final class ActorPool {
         this.onFailure = onFailure;
         for (Slot slot : slots) {
             workers.add(new Worker("raft-worker-" + (workers.size() + 1) + suffix));
-            slot.actor.mailbox().setBell(this::ring);
+            slot.actor.mailbox().setWakeUp(this::onWorkAdded);
         }
         idle.addAll(workers);
     }
@@ -49,7 +51,7 @@ final class ActorPool {
         wakeAll();
     }
 
-    private void ring() {
+    private void onWorkAdded() {
         if (currentWorker() == null) {
             wakeAll();
         }

@@ -16,6 +16,7 @@ import dev.pharos.raft.statemachine.StateMachine.ChangeVerdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** Applies committed entries to the state machine, in order, and reports the progress. */
 final class Applier<R> extends MailboxActor<Runnable> {
@@ -36,7 +37,7 @@ final class Applier<R> extends MailboxActor<Runnable> {
 
     private final StateMachine<R> machine;
     private final PendingProposals<R> proposals;
-    private final SnapshotCoordinator keeper;
+    private final SnapshotCoordinator snapshots;
     private final AppliedSink sink;
     private final RaftObserver observer;
     private final Stopwatch stopwatch;
@@ -49,22 +50,21 @@ final class Applier<R> extends MailboxActor<Runnable> {
             StateMachine<R> machine,
             AppliedState start,
             PendingProposals<R> proposals,
-            SnapshotCoordinator keeper,
-            Reports reports) {
+            SnapshotCoordinator snapshots,
+            AppliedSink sink,
+            RaftObserver observer,
+            LongSupplier nanoClock) {
         super("the applier", new Mailbox<>(Integer.MAX_VALUE), MAX_AT_ONCE);
         this.machine = machine;
         this.applied = start.applied();
         this.reported = applied.index();
         this.membership = start.membership();
         this.proposals = proposals;
-        this.keeper = keeper;
-        this.sink = reports.sink();
-        this.observer = reports.instrumentation().observer();
-        this.stopwatch = new Stopwatch(reports.instrumentation().nanoClock());
+        this.snapshots = snapshots;
+        this.sink = sink;
+        this.observer = observer;
+        this.stopwatch = new Stopwatch(nanoClock);
     }
-
-    /** The recipients of reports about applied entries. */
-    record Reports(AppliedSink sink, Instrumentation instrumentation) {}
 
     /** Returns how long the current entry has taken so far. Thread-safe. */
     Duration elapsed() {
@@ -77,7 +77,7 @@ final class Applier<R> extends MailboxActor<Runnable> {
 
     /** Takes a snapshot even if none is due. */
     void takeSnapshot() {
-        mailbox().put(() -> keeper.takeNow(machine, applied, membership));
+        mailbox().put(() -> snapshots.takeNow(machine, applied, membership));
     }
 
     void apply(List<Entry> entries) {
@@ -118,7 +118,7 @@ final class Applier<R> extends MailboxActor<Runnable> {
         }
         machine.batchApplied(proposals);
         observer.onApplied(entries.size());
-        keeper.applied(entries.size(), bytes, machine, applied, membership);
+        snapshots.applied(entries.size(), bytes, machine, applied, membership);
         report(applied.index());
     }
 

@@ -22,20 +22,10 @@ import java.util.List;
  *
  * <p>The changes are one write. If a crash tears it, no other member has seen the part that was kept, and the next
  * attempt appends to it. An attempt after a complete write has nothing to do.
+ *
+ * @param promotion the change that makes the member {@code self} a voter if it is a learner
  */
-final class ForceNewCluster {
-    private final long self;
-    private final MembershipChange promotion;
-
-    /**
-     * Prepares the operation for the member {@code self}.
-     *
-     * @param promotion the change that makes this member a voter if it is a learner
-     */
-    ForceNewCluster(long self, MembershipChange promotion) {
-        this.self = self;
-        this.promotion = promotion;
-    }
+record ForceNewCluster(long self, MembershipChange promotion) {
 
     /**
      * Appends the changes to a recovered log, unless the member is already alone.
@@ -92,11 +82,8 @@ final class ForceNewCluster {
         if (rest.isLearner(self)) {
             changes.add(promotion);
         }
-        for (int i = 0; i < rest.members().size(); i++) {
-            if (rest.members().get(i) != self) {
-                changes.add(
-                        MembershipChange.single(StepKind.REMOVE, rest.members().get(i)));
-            }
+        for (long other : rest.members().without(self).toArray()) {
+            changes.add(MembershipChange.single(StepKind.REMOVE, other));
         }
         return changes;
     }

@@ -12,18 +12,13 @@ final class LogReader extends MailboxActor<DiskReadRequest> {
 
     private final WalEntryReader past;
     private final long maxBytes;
-    private final RecalledSink sink;
+    private final Mailbox<LoopInput> toLoop;
 
-    /** Receives the result of each read, in order. It has no entries if they couldn't be read. */
-    interface RecalledSink {
-        void recalled(DiskReadRequest readRequest, List<Entry> entries);
-    }
-
-    LogReader(WalEntryReader past, long maxBytes, RecalledSink sink) {
+    LogReader(WalEntryReader past, long maxBytes, Mailbox<LoopInput> toLoop) {
         super("the log reader", new Mailbox<>(Integer.MAX_VALUE), MAX_AT_ONCE);
         this.past = past;
         this.maxBytes = maxBytes;
-        this.sink = sink;
+        this.toLoop = toLoop;
     }
 
     /** Called by the raft loop, for one read at a time per member. */
@@ -34,7 +29,8 @@ final class LogReader extends MailboxActor<DiskReadRequest> {
     @Override
     void take(List<DiskReadRequest> recalls) {
         for (DiskReadRequest readRequest : recalls) {
-            sink.recalled(readRequest, past.read(readRequest.member(), readRequest.span(), maxBytes));
+            List<Entry> entries = past.read(readRequest.member(), readRequest.span(), maxBytes);
+            toLoop.put(loop -> loop.core().entriesRead(readRequest, entries));
         }
     }
 

@@ -24,7 +24,7 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
     private final WriteAheadLog log;
     private final SharedSnapshotStore snapshots;
     private final Transport transport;
-    private final Sink sink;
+    private final Mailbox<LoopInput> toLoop;
     private final RaftObserver observer;
     private final LongSupplier nanoClock;
     private final Stopwatch stopwatch;
@@ -34,24 +34,14 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
 
     private long newestMarker;
 
-    /** Receives the confirmations of the writes, in order, and the index of the first entry in the log. */
-    interface Sink {
-        void persisted(long writeNumber);
-
-        void startsAt(long index);
-    }
-
-    /** The destinations of the writes. */
-    record Disks(WriteAheadLog log, SharedSnapshotStore snapshots) {}
-
-    LogWriter(Disks disks, Transport transport, Sink sink, Instrumentation instrumentation) {
+    LogWriter(RaftNodeBuilder<?> setup, WriteAheadLog log, SharedSnapshotStore snapshots, Mailbox<LoopInput> toLoop) {
         super("the log writer", new Mailbox<>(Integer.MAX_VALUE), MAX_AT_ONCE);
-        this.log = disks.log();
-        this.snapshots = disks.snapshots();
-        this.transport = transport;
-        this.sink = sink;
-        this.observer = instrumentation.observer();
-        this.nanoClock = instrumentation.nanoClock();
+        this.log = log;
+        this.snapshots = snapshots;
+        this.transport = setup.transport;
+        this.toLoop = toLoop;
+        this.observer = setup.observer;
+        this.nanoClock = setup.nanoClock;
         this.stopwatch = new Stopwatch(nanoClock);
     }
 
@@ -83,10 +73,12 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
 
     private void write(List<Job> batch) {
         List<WalWrite> writes = new ArrayList<>(batch.size());
-        int entries = 0;
         for (Job job : batch) {
             job.prepare().ifPresent(writes::add);
-            entries += job.entries();
+        }
+        int entries = 0;
+        for (WalWrite write : writes) {
+            entries += write.entries().size();
         }
         long before = nanoClock.getAsLong();
         log.persist(writes);
@@ -96,14 +88,13 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
     /** Deletes snapshots that no start needs any more, and the log before the oldest remaining one. */
     private void forgetOldSnapshots() {
         ActorPool.shareWork();
-        sink.startsAt(log.release(snapshots.keepNewest(), neededFrom));
+        long firstIndex = log.release(snapshots.keepNewest(), neededFrom);
+        toLoop.put(loop -> loop.core().diskStartsAt(firstIndex));
     }
 
     /** A task for the log writer: something to write, and something to do once it is durable. */
     interface Job {
         Optional<WalWrite> prepare();
-
-        int entries();
 
         void finish();
     }
@@ -125,14 +116,10 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
         }
 
         @Override
-        public int entries() {
-            return write.entries().size();
-        }
-
-        @Override
         public void finish() {
             write.sendAfter().forEach(transport::send);
-            sink.persisted(write.number());
+            long number = write.number();
+            toLoop.put(loop -> loop.core().persisted(number));
             if (write.install().isPresent()) {
                 forgetOldSnapshots();
             }
@@ -159,11 +146,6 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
             }
             newestMarker = marker.at().index();
             return Optional.of(WalWrite.of(marker));
-        }
-
-        @Override
-        public int entries() {
-            return 0;
         }
 
         @Override

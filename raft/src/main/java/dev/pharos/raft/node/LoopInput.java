@@ -5,16 +5,16 @@ import dev.pharos.raft.error.RaftException;
 import java.util.concurrent.CompletableFuture;
 
 /** An input for the raft loop of a member. */
-interface LoopInput<R> {
-    void into(RaftLoop<R> loop);
+interface LoopInput {
+    void into(RaftLoop loop);
 
     /** Called if the loop ended before it processed this input. */
     default void abandoned(RaftException reason) {}
 
     /** A request for the leader's view of the other members. */
-    record Peers<R>(CompletableFuture<RaftStatus.Peers> future) implements LoopInput<R> {
+    record Peers(CompletableFuture<RaftStatus.Peers> future) implements LoopInput {
         @Override
-        public void into(RaftLoop<R> loop) {
+        public void into(RaftLoop loop) {
             future.complete(loop.core().peers());
         }
 
@@ -25,9 +25,9 @@ interface LoopInput<R> {
     }
 
     /** A request for a linearizable read. */
-    record Read<R>(CompletableFuture<Long> future) implements LoopInput<R> {
+    record Read(CompletableFuture<Long> future) implements LoopInput {
         @Override
-        public void into(RaftLoop<R> loop) {
+        public void into(RaftLoop loop) {
             loop.read(future);
         }
 

@@ -7,7 +7,7 @@ import java.util.List;
 final class Mailbox<T> {
     private final int capacity;
     private final ArrayDeque<T> items = new ArrayDeque<>();
-    private volatile Runnable bell = () -> {};
+    private volatile Runnable wakeUp = () -> {};
     private volatile boolean isEmpty = true;
     private volatile boolean isClosed;
 
@@ -16,18 +16,18 @@ final class Mailbox<T> {
     }
 
     /** Sets what wakes the consumer. */
-    void setBell(Runnable newBell) {
-        bell = newBell;
+    void setWakeUp(Runnable action) {
+        wakeUp = action;
     }
 
     /** Adds the item. Returns false if the mailbox is full or closed. */
     boolean offer(T item) {
         boolean added = add(item, capacity);
-        ring();
+        wakeConsumer();
         return added;
     }
 
-    /** Like {@link #offer}, but doesn't wake the consumer. {@link #ring} does. */
+    /** Like {@link #offer}, but doesn't wake the consumer. {@link #wakeConsumer} does. */
     boolean offerQuietly(T item) {
         return add(item, capacity);
     }
@@ -38,7 +38,7 @@ final class Mailbox<T> {
      */
     void put(T item) {
         add(item, Integer.MAX_VALUE);
-        ring();
+        wakeConsumer();
     }
 
     private synchronized boolean add(T item, int limit) {
@@ -51,9 +51,9 @@ final class Mailbox<T> {
     }
 
     /** Wakes the consumer if there are items. */
-    void ring() {
+    void wakeConsumer() {
         if (!isEmpty) {
-            bell.run();
+            wakeUp.run();
         }
     }
 

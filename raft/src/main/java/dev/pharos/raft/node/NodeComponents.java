@@ -4,7 +4,6 @@ import dev.pharos.raft.core.RaftCore;
 import dev.pharos.raft.log.RaftLog;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Snapshot;
-import dev.pharos.raft.node.SnapshotCoordinator.Borrowed;
 import dev.pharos.raft.statemachine.StateMachine;
 import dev.pharos.raft.statemachine.StateMachine.AppliedState;
 import dev.pharos.raft.storage.RecoveredLog;
@@ -13,42 +12,28 @@ import java.util.function.Consumer;
 
 /** Creates the components of a member and connects them through their mailboxes. It starts no threads. */
 final class NodeComponents<R> {
-    private final Mailbox<LoopInput<R>> mailbox;
-    private final RaftLoop<R> loop;
-    private final LogWriter log;
-    private final LogReader reader;
-    private final Applier<R> applier;
-    private final PendingProposals<R> proposals;
+    final Mailbox<LoopInput> mailbox;
+    final RaftLoop loop;
+    final LogWriter log;
+    final LogReader reader;
+    final Applier<R> applier;
+    final PendingProposals<R> proposals;
 
-    NodeComponents(RaftNodeBuilder<R> setup, RecoveredLog recovered, Executor borrowed, Consumer<Throwable> onFailure) {
+    NodeComponents(RaftNodeBuilder<R> setup, RecoveredLog recovered, Executor executor, Consumer<Throwable> onFailure) {
         NodeOptions options = setup.nodeOptions;
         this.mailbox = new Mailbox<>(options.mailboxCapacity());
         this.proposals = new PendingProposals<>(options.maxPendingProposals(), options.timeoutTicks());
         SharedSnapshotStore files = new SharedSnapshotStore(setup.storage.snapshots());
-        this.log = new LogWriter(
-                new LogWriter.Disks(recovered.log(), files),
-                setup.transport,
-                logSinkInto(mailbox),
-                setup.instrumentation);
+        this.log = new LogWriter(setup, recovered.log(), files, mailbox);
         this.reader = new LogReader(
-                setup.storage.openEntryReader(),
-                setup.raftOptions.flow().maxMessageBytes(),
-                (readRequest, entries) -> mailbox.put(loop -> loop.core().entriesRead(readRequest, entries)));
-        SnapshotCoordinator snapshots = new SnapshotCoordinator(
-                options.snapshots(),
-                files,
-                log,
-                new Borrowed(borrowed, onFailure),
-                snapshot -> mailbox.put(loop -> loop.snapshotTaken(snapshot, options.snapshots())));
+                setup.storage.openEntryReader(), setup.raftOptions.flow().maxMessageBytes(), mailbox);
+        SnapshotCoordinator snapshots =
+                new SnapshotCoordinator(options.snapshots(), files, log, executor, onFailure, mailbox);
         AppliedState start = recoverStateMachine(setup.machine, recovered.snapshot());
         this.applier = new Applier<>(
-                setup.machine,
-                start,
-                proposals,
-                snapshots,
-                new Applier.Reports(appliedSinkInto(mailbox), setup.instrumentation));
-        this.loop = new RaftLoop<>(
-                setup, core(setup, recovered, start), mailbox, log, reader, applier, snapshots, proposals);
+                setup.machine, start, proposals, snapshots, appliedSinkInto(mailbox), setup.observer, setup.nanoClock);
+        this.loop =
+                new RaftLoop(setup, core(setup, recovered, start), mailbox, log, reader, applier, snapshots, proposals);
     }
 
     /**
@@ -75,21 +60,7 @@ final class NodeComponents<R> {
                 setup.self, setup.raftOptions, recovered.hardState(), raftLog, membership, setup.random));
     }
 
-    private static <R> LogWriter.Sink logSinkInto(Mailbox<LoopInput<R>> mailbox) {
-        return new LogWriter.Sink() {
-            @Override
-            public void persisted(long writeNumber) {
-                mailbox.put(loop -> loop.persisted(writeNumber));
-            }
-
-            @Override
-            public void startsAt(long index) {
-                mailbox.put(loop -> loop.core().diskStartsAt(index));
-            }
-        };
-    }
-
-    private static <R> Applier.AppliedSink appliedSinkInto(Mailbox<LoopInput<R>> mailbox) {
+    private static Applier.AppliedSink appliedSinkInto(Mailbox<LoopInput> mailbox) {
         return new Applier.AppliedSink() {
             @Override
             public void applied(long index) {
@@ -98,37 +69,13 @@ final class NodeComponents<R> {
 
             @Override
             public void membershipApplied(Membership membership) {
-                mailbox.put(loop -> loop.membershipApplied(membership));
+                mailbox.put(loop -> loop.core().membershipApplied(membership));
             }
 
             @Override
             public void restored(long index) {
-                mailbox.put(loop -> loop.restored(index));
+                mailbox.put(loop -> loop.core().restored(index));
             }
         };
-    }
-
-    Mailbox<LoopInput<R>> mailbox() {
-        return mailbox;
-    }
-
-    RaftLoop<R> loop() {
-        return loop;
-    }
-
-    LogWriter log() {
-        return log;
-    }
-
-    LogReader reader() {
-        return reader;
-    }
-
-    Applier<R> applier() {
-        return applier;
-    }
-
-    PendingProposals<R> proposals() {
-        return proposals;
     }
 }

@@ -14,7 +14,6 @@ import dev.pharos.raft.error.OverloadedException;
 import dev.pharos.raft.error.RaftException;
 import dev.pharos.raft.log.RaftLog;
 import dev.pharos.raft.model.EntryType;
-import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Proposal;
 import dev.pharos.raft.model.RaftEvent;
 import dev.pharos.raft.model.RaftEvent.RoleTaken;
@@ -23,7 +22,6 @@ import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.model.RoleName;
-import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.node.ActorPool.MailboxActor;
 import dev.pharos.raft.statemachine.AppendListener;
 import dev.pharos.raft.statemachine.RaftObserver;
@@ -34,8 +32,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/** The raft loop: owns the {@link RaftCore}, feeds it the inputs from the mailbox, and carries out its output. */
-final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
+/**
+ * The raft loop: owns the {@link RaftCore}, feeds it the inputs from the mailbox, and carries out its output. A turn
+ * takes all waiting inputs and then one {@link Ready}, so batches grow with the load and need no timer. It never
+ * blocks: other actors do the slow work, and their confirmations come back as inputs.
+ */
+final class RaftLoop extends MailboxActor<LoopInput> {
     private static final int MAX_AT_ONCE = 1024;
     private static final int MAX_TICKS_AT_ONCE = 1_000_000;
 
@@ -45,7 +47,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
     private final LogReader reader;
     private final Applier<?> applier;
     private final SnapshotCoordinator snapshots;
-    private final PendingProposals<R> proposals;
+    private final PendingProposals<?> proposals;
     private final PendingReads reads;
     private final RaftObserver observer;
     private final AppendListener appendListener;
@@ -63,14 +65,14 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
     private volatile RaftStatus status;
 
     RaftLoop(
-            RaftNodeBuilder<R> setup,
+            RaftNodeBuilder<?> setup,
             RaftCore core,
-            Mailbox<LoopInput<R>> mailbox,
+            Mailbox<LoopInput> mailbox,
             LogWriter log,
             LogReader reader,
             Applier<?> applier,
             SnapshotCoordinator snapshots,
-            PendingProposals<R> proposals) {
+            PendingProposals<?> proposals) {
         super("the raft loop", mailbox, MAX_AT_ONCE);
         this.core = core;
         this.transport = setup.transport;
@@ -81,7 +83,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
         this.proposals = proposals;
         this.electionTicks = setup.raftOptions.timing().electionTicks();
         this.reads = new PendingReads(setup.random.nextLong(), setup.nodeOptions, Math.max(1, electionTicks / 2));
-        this.observer = setup.instrumentation.observer();
+        this.observer = setup.observer;
         this.appendListener = setup.appendListener;
         this.tickClock = setup.tickClock();
         this.maxUnappliedEntries = setup.nodeOptions.maxUnappliedEntries();
@@ -90,7 +92,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
     }
 
     @Override
-    void take(List<LoopInput<R>> inputs) {
+    void take(List<LoopInput> inputs) {
         long tickNow = tickClock.getAsLong();
         boolean timePassed = tickNow != nowTick;
         advanceTo(tickNow);
@@ -103,7 +105,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
         if (timePassed && leads) {
             core.checkTimers();
         }
-        for (LoopInput<R> input : inputs) {
+        for (LoopInput input : inputs) {
             input.into(this);
         }
         if (timePassed && !leads) {
@@ -247,10 +249,6 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
         reads.add(future, nowTick);
     }
 
-    void persisted(long writeNumber) {
-        core.persisted(writeNumber);
-    }
-
     void applied(long index) {
         core.applied(index);
         long term = core.log().termAt(index);
@@ -271,24 +269,12 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
         core.gone(member);
     }
 
-    void membershipApplied(Membership membership) {
-        core.membershipApplied(membership);
-    }
-
-    void restored(long index) {
-        core.restored(index);
-    }
-
-    void snapshotTaken(Snapshot snapshot, NodeOptions.SnapshotPolicy policy) {
-        core.snapshotTaken(snapshot, policy.keepEntries(), policy.everyBytes());
-    }
-
     /** Fails the waiting reads and the inputs that are left in the mailbox. Proposals may still be applied. */
     @Override
     void ended() {
         NodeStoppedException reason = new NodeStoppedException("the member stopped");
         reads.failAll(reason);
-        List<LoopInput<R>> left = new ArrayList<>();
+        List<LoopInput> left = new ArrayList<>();
         mailbox().drainTo(left, Integer.MAX_VALUE);
         left.forEach(input -> input.abandoned(reason));
     }

@@ -29,6 +29,22 @@ import java.util.function.Predicate;
 /**
  * A running member of a Raft group, with its own threads. Thread-safe.
  *
+ * <pre>
+ *  callers, peers ---> [mailbox] ---> RaftLoop ---> Transport (messages that needn't wait for the disk)
+ *                          ^            |   |
+ *             persisted    |            v   v
+ *             applied      +---- LogWriter  Applier ---> StateMachine ---> futures
+ *                                  |
+ *                                  +---> Transport (messages that had to wait for the disk)
+ *
+ *  RaftLoop ---> LogReader ---> [mailbox] (entries for a lagging member)
+ * </pre>
+ *
+ * <p>The member consists of four actors, so that neither the disk nor the state machine can delay a heartbeat. The loop
+ * owns the core, the writer the log and the applier the state machine; the reader reads earlier entries from disk. An
+ * actor processes the work in its mailbox and returns. Any thread may run it: here one of the {@code raft-worker-N} of
+ * an {@link ActorPool}, and in a simulation a scheduler. Snapshots are saved and loaded on an executor.
+ *
  * <p>Futures complete on the member's threads, so dependent stages must be quick and must not block. They fail with a
  * {@link RaftException}, whose type says whether it is safe to retry.
  *
@@ -42,25 +58,24 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
 
     private final MemberStorage storage;
     private final RaftObserver observer;
-    private final ExecutorService borrowed;
+    private final ExecutorService snapshotExecutor;
     private final ScheduledExecutorService ticker;
     private final ScheduledFuture<?> ticks;
     private final NodeComponents<R> parts;
     private final ActorPool actors;
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final AtomicBoolean reported = new AtomicBoolean();
-    private final AtomicBoolean wakeWaits = new AtomicBoolean();
+    private final AtomicBoolean isWakePending = new AtomicBoolean();
 
     RaftNode(RaftNodeBuilder<R> setup) {
         this.storage = setup.storage;
-        this.observer = setup.instrumentation.observer();
+        this.observer = setup.observer;
         String suffix = "-" + Long.toHexString(setup.self);
-        this.borrowed = Executors.newSingleThreadExecutor(work -> daemon(work, "raft-snapshots" + suffix));
+        this.snapshotExecutor = Executors.newSingleThreadExecutor(work -> daemon(work, "raft-snapshots" + suffix));
         this.ticker = Executors.newSingleThreadScheduledExecutor(work -> daemon(work, "raft-ticks" + suffix));
-        this.parts = setup.assemble(borrowed, this::fail);
+        this.parts = setup.assemble(snapshotExecutor, this::fail);
         // In the order in which work flows through them.
-        this.actors =
-                new ActorPool(suffix, List.of(parts.loop(), parts.log(), parts.reader(), parts.applier()), this::fail);
+        this.actors = new ActorPool(suffix, List.of(parts.loop, parts.log, parts.reader, parts.applier), this::fail);
         long nanos = setup.tickInterval.toNanos();
         this.ticks = ticker.scheduleAtFixedRate(this::wake, nanos, nanos, TimeUnit.NANOSECONDS);
         actors.start();
@@ -79,8 +94,8 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
 
     /** Wakes the raft loop, so that it checks its clock. */
     private void wake() {
-        if (wakeWaits.compareAndSet(false, true)) {
-            parts.mailbox().put(input -> wakeWaits.set(false));
+        if (isWakePending.compareAndSet(false, true)) {
+            parts.mailbox.put(input -> isWakePending.set(false));
         }
     }
 
@@ -102,7 +117,7 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
      */
     public CompletableFuture<R> proposeQuietly(long requestId, Payload command) {
         Proposal proposal = Proposal.command(command);
-        return register(requestId, loop -> loop.propose(requestId, proposal), parts.mailbox()::offerQuietly);
+        return register(requestId, loop -> loop.propose(requestId, proposal), parts.mailbox::offerQuietly);
     }
 
     /**
@@ -110,7 +125,7 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
      * processed.
      */
     public void wakeLoop() {
-        parts.mailbox().ring();
+        parts.mailbox.wakeConsumer();
     }
 
     /**
@@ -118,7 +133,8 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
      * of that term, or fails with {@link dev.pharos.raft.error.NotLeaderException}. It is never forwarded.
      */
     public CompletableFuture<R> proposeInTerm(long term, long requestId, Payload command) {
-        return propose(requestId, loop -> loop.proposeInTerm(term, requestId, Proposal.command(command)));
+        Proposal proposal = Proposal.command(command);
+        return register(requestId, loop -> loop.proposeInTerm(term, requestId, proposal), parts.mailbox::offer);
     }
 
     /** Proposes a membership change. The state machine must find the request id in its context. */
@@ -127,17 +143,13 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     }
 
     private CompletableFuture<R> propose(long requestId, Proposal proposal) {
-        return propose(requestId, loop -> loop.propose(requestId, proposal));
+        return register(requestId, loop -> loop.propose(requestId, proposal), parts.mailbox::offer);
     }
 
-    private CompletableFuture<R> propose(long requestId, LoopInput<R> input) {
-        return register(requestId, input, parts.mailbox()::offer);
-    }
-
-    private CompletableFuture<R> register(long requestId, LoopInput<R> input, Predicate<LoopInput<R>> mailbox) {
-        CompletableFuture<R> future = parts.proposals().register(requestId);
+    private CompletableFuture<R> register(long requestId, LoopInput input, Predicate<LoopInput> mailbox) {
+        CompletableFuture<R> future = parts.proposals.register(requestId);
         if (!future.isDone() && !mailbox.test(input)) {
-            parts.proposals().fail(requestId, refusal());
+            parts.proposals.fail(requestId, refusal());
         }
         return future;
     }
@@ -149,7 +161,7 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
      */
     public CompletableFuture<Long> readIndex() {
         CompletableFuture<Long> future = new CompletableFuture<>();
-        if (!parts.mailbox().offer(new LoopInput.Read<>(future))) {
+        if (!parts.mailbox.offer(new LoopInput.Read(future))) {
             future.completeExceptionally(refusal());
         }
         return future;
@@ -174,8 +186,7 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     /** Returns the leader's view of the other members; empty if this member doesn't lead. */
     public CompletableFuture<RaftStatus.Peers> peers() {
         CompletableFuture<RaftStatus.Peers> future = new CompletableFuture<>();
-        LoopInput<R> question = new LoopInput.Peers<>(future);
-        if (!parts.mailbox().offer(question)) {
+        if (!parts.mailbox.offer(new LoopInput.Peers(future))) {
             future.completeExceptionally(refusal());
         }
         return future;
@@ -183,17 +194,17 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
 
     /** Returns the state of the member after the last turn of its raft loop. */
     public RaftStatus status() {
-        return parts.loop().status();
+        return parts.loop.status();
     }
 
     /** Returns how long the current write to the log has taken so far; zero if there is none. */
     public Duration currentLogWrite() {
-        return parts.log().elapsed();
+        return parts.log.elapsed();
     }
 
     /** Returns how long the state machine has been working on the current entry; zero if it is idle. */
     public Duration currentApply() {
-        return parts.applier().elapsed();
+        return parts.applier.elapsed();
     }
 
     @Override
@@ -211,8 +222,8 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
         offer(loop -> loop.gone(member));
     }
 
-    private void offer(LoopInput<R> input) {
-        if (!parts.mailbox().offer(input)) {
+    private void offer(LoopInput input) {
+        if (!parts.mailbox.offer(input)) {
             observer.onDropped();
         }
     }
@@ -233,12 +244,12 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     }
 
     private boolean finishSnapshots() {
-        borrowed.shutdown();
+        snapshotExecutor.shutdown();
         try {
-            return borrowed.awaitTermination(CLOSING_TIME.toMillis(), TimeUnit.MILLISECONDS);
+            return snapshotExecutor.awaitTermination(CLOSING_TIME.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return borrowed.isTerminated();
+            return snapshotExecutor.isTerminated();
         }
     }
 
@@ -248,7 +259,7 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     }
 
     private void failWaiting() {
-        parts.proposals().failAll(new ProposalOutcomeUnknownException("the member stopped before it knew the outcome"));
+        parts.proposals.failAll(new ProposalOutcomeUnknownException("the member stopped before it knew the outcome"));
     }
 
     /**

@@ -26,13 +26,16 @@ import java.util.random.RandomGenerator;
 
 /** Configures and starts a member; see {@link RaftNode#builder}. Not thread-safe. */
 public final class RaftNodeBuilder<R> {
+    private static final long FIRST_TERM = 1;
+
     final long self;
     final StateMachine<R> machine;
     final MemberStorage storage;
     final Transport transport;
     RaftOptions raftOptions = RaftOptions.defaults();
     NodeOptions nodeOptions = NodeOptions.defaults();
-    Instrumentation instrumentation = new Instrumentation(new RaftObserver() {}, System::nanoTime);
+    RaftObserver observer = new RaftObserver() {};
+    LongSupplier nanoClock = System::nanoTime;
 
     /** Not {@code RandomGenerator.getDefault()}, which JDK 17 cannot find from an isolated class loader. */
     RandomGenerator random = new SplittableRandom();
@@ -41,7 +44,7 @@ public final class RaftNodeBuilder<R> {
     Duration tickInterval = Duration.ofMillis(100);
     private LogIdentity identity;
     private List<MembershipChange> founders = List.of();
-    private Optional<ForceNewCluster> survival = Optional.empty();
+    private Optional<ForceNewCluster> forceNewCluster = Optional.empty();
 
     RaftNodeBuilder(long self, StateMachine<R> machine, MemberStorage storage, Transport transport) {
         if (self == 0) {
@@ -68,7 +71,7 @@ public final class RaftNodeBuilder<R> {
 
     /** Sets the observer of elections, writes and failures. */
     public RaftNodeBuilder<R> observer(RaftObserver observer) {
-        this.instrumentation = new Instrumentation(observer, instrumentation.nanoClock());
+        this.observer = observer;
         return this;
     }
 
@@ -80,7 +83,7 @@ public final class RaftNodeBuilder<R> {
 
     /** Sets the clock for the ticks, which must be monotonic. */
     public RaftNodeBuilder<R> nanoClock(LongSupplier nanoClock) {
-        this.instrumentation = new Instrumentation(instrumentation.observer(), nanoClock);
+        this.nanoClock = nanoClock;
         return this;
     }
 
@@ -128,7 +131,7 @@ public final class RaftNodeBuilder<R> {
      * @param promotion the change that makes this member a voter if it is a learner
      */
     public RaftNodeBuilder<R> forceNewCluster(MembershipChange promotion) {
-        this.survival = Optional.of(new ForceNewCluster(self, promotion));
+        this.forceNewCluster = Optional.of(new ForceNewCluster(self, promotion));
         return this;
     }
 
@@ -145,7 +148,7 @@ public final class RaftNodeBuilder<R> {
 
     /** Returns a clock that counts the ticks since this call. */
     LongSupplier tickClock() {
-        LongSupplier clock = instrumentation.nanoClock();
+        LongSupplier clock = nanoClock;
         long start = clock.getAsLong();
         long interval = tickInterval.toNanos();
         return () -> (clock.getAsLong() - start) / interval;
@@ -153,54 +156,45 @@ public final class RaftNodeBuilder<R> {
 
     RecoveredLog openLog() {
         if (!storage.exists()) {
-            return GroupBootstrap.foundIn(storage.create(identity), founders);
+            return withFounders(storage.create(identity));
         }
-        RecoveredLog log = GroupBootstrap.foundIn(storage.recover(), founders);
-        return survival.map(alone -> alone.in(log, machine.recovered())).orElse(log);
+        RecoveredLog log = withFounders(storage.recover());
+        return forceNewCluster.map(alone -> alone.in(log, machine.recovered())).orElse(log);
     }
 
-    NodeComponents<R> assemble(Executor borrowed, Consumer<Throwable> onFailure) {
-        return new NodeComponents<>(this, openLog(), borrowed, onFailure);
+    NodeComponents<R> assemble(Executor snapshotExecutor, Consumer<Throwable> onFailure) {
+        return new NodeComponents<>(this, openLog(), snapshotExecutor, onFailure);
     }
 
     /**
-     * Creates the first entries of a new group: one membership change for each founding member. They are the same on
-     * all founding members, have term 1 and are committed from the start. A member that joins later receives these
-     * entries, or a snapshot, from the leader.
+     * Adds the first entries of a new group to a log that doesn't have all of them, because it is new or was torn by a
+     * crash. There is one membership change for each founding member. They are the same on all founding members, have
+     * term 1 and are committed from the start. A member that joins later receives them, or a snapshot, from the leader.
      */
-    private static final class GroupBootstrap {
-        private static final long FIRST_TERM = 1;
-
-        private GroupBootstrap() {}
-
-        /**
-         * Adds the founding entries to a log that doesn't have all of them, because it is new or was torn by a crash.
-         */
-        static RecoveredLog foundIn(RecoveredLog log, List<MembershipChange> founders) {
-            if (founders.isEmpty() || isFounded(log)) {
-                return log;
-            }
-            List<Entry> entries = new ArrayList<>();
-            for (MembershipChange founder : founders) {
-                entries.add(new Entry(
-                        EntryType.CHANGE,
-                        FIRST_TERM,
-                        entries.size() + 1L,
-                        MembershipChangeCodec.encode(EntryType.CHANGE, founder)));
-            }
-            HardState committed = new HardState(FIRST_TERM, 0, entries.size());
-            log.log().persist(List.of(WalWrite.of(committed, entries)));
-            log.log().handOver();
-            return new RecoveredLog(log.identity(), log.snapshot(), committed, entries, log.log());
+    private RecoveredLog withFounders(RecoveredLog log) {
+        if (founders.isEmpty() || isFounded(log)) {
+            return log;
         }
-
-        /**
-         * The founding entries are one write that ends with its commit index. Before it is complete, the member has
-         * sent no messages.
-         */
-        private static boolean isFounded(RecoveredLog log) {
-            HardState state = log.hardState();
-            return state.commit() > 0 || state.vote() != 0 || state.term() > FIRST_TERM;
+        List<Entry> entries = new ArrayList<>();
+        for (MembershipChange founder : founders) {
+            entries.add(new Entry(
+                    EntryType.CHANGE,
+                    FIRST_TERM,
+                    entries.size() + 1L,
+                    MembershipChangeCodec.encode(EntryType.CHANGE, founder)));
         }
+        HardState committed = new HardState(FIRST_TERM, 0, entries.size());
+        log.log().persist(List.of(WalWrite.of(committed, entries)));
+        log.log().handOver();
+        return new RecoveredLog(log.identity(), log.snapshot(), committed, entries, log.log());
+    }
+
+    /**
+     * The founding entries are one write that ends with its commit index. Before it is complete, the member has
+     * sent no messages.
+     */
+    private static boolean isFounded(RecoveredLog log) {
+        HardState state = log.hardState();
+        return state.commit() > 0 || state.vote() != 0 || state.term() > FIRST_TERM;
     }
 }

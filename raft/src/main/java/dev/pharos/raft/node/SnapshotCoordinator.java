@@ -20,29 +20,13 @@ import java.util.function.Consumer;
  * the raft loop compact the log.
  */
 final class SnapshotCoordinator {
-    /** Called when a snapshot is durable and its marker is in the log. */
-    interface TakenSink {
-        void snapshotTaken(Snapshot snapshot);
-    }
-
-    /** The executor for slow work, and the handler of its failures. */
-    record Borrowed(Executor executor, Consumer<Throwable> onFailure) {
-        void run(Runnable work) {
-            executor.execute(() -> {
-                try {
-                    work.run();
-                } catch (RuntimeException | Error failure) {
-                    onFailure.accept(failure);
-                }
-            });
-        }
-    }
 
     private final NodeOptions.SnapshotPolicy policy;
     private final SharedSnapshotStore files;
     private final LogWriter log;
-    private final Borrowed borrowed;
-    private final TakenSink taken;
+    private final Executor executor;
+    private final Consumer<Throwable> onFailure;
+    private final Mailbox<LoopInput> toLoop;
     private final AtomicBoolean underWay = new AtomicBoolean();
     private long entriesSince;
     private long bytesSince;
@@ -51,13 +35,15 @@ final class SnapshotCoordinator {
             NodeOptions.SnapshotPolicy policy,
             SharedSnapshotStore files,
             LogWriter log,
-            Borrowed borrowed,
-            TakenSink taken) {
+            Executor executor,
+            Consumer<Throwable> onFailure,
+            Mailbox<LoopInput> toLoop) {
         this.policy = policy;
         this.files = files;
         this.log = log;
-        this.borrowed = borrowed;
-        this.taken = taken;
+        this.executor = executor;
+        this.onFailure = onFailure;
+        this.toLoop = toLoop;
     }
 
     /** Called by the apply thread after each batch. Takes a snapshot of the state after {@code at} if one is due. */
@@ -77,7 +63,7 @@ final class SnapshotCoordinator {
             entriesSince = 0;
             bytesSince = 0;
             SnapshotImage image = machine.capture(at, membership);
-            borrowed.run(() -> save(image, at, membership));
+            runOnExecutor(() -> save(image, at, membership));
         }
     }
 
@@ -86,19 +72,29 @@ final class SnapshotCoordinator {
         files.save(snapshot);
         log.mark(SnapshotMarker.of(snapshot), () -> {
             underWay.set(false);
-            taken.snapshotTaken(snapshot);
+            toLoop.put(loop -> loop.core().snapshotTaken(snapshot, policy.keepEntries(), policy.everyBytes()));
         });
     }
 
     /** Loads the snapshot that the message names, and sends it. */
     void send(InstallSnapshot message, Transport transport, SnapshotDelivery delivery) {
-        borrowed.run(() -> {
+        runOnExecutor(() -> {
             Optional<Snapshot> snapshot = files.load(message.snapshot().at());
             if (snapshot.isEmpty()) {
                 // A newer snapshot has replaced it. The leader will send that one next time.
                 delivery.failed();
             } else {
                 transport.sendSnapshot(new InstallSnapshot(message.envelope(), snapshot.get()), delivery);
+            }
+        });
+    }
+
+    private void runOnExecutor(Runnable work) {
+        executor.execute(() -> {
+            try {
+                work.run();
+            } catch (RuntimeException | Error failure) {
+                onFailure.accept(failure);
             }
         });
     }

@@ -47,7 +47,19 @@ public final class MemberStorage implements AutoCloseable {
 
     /** Returns the member and the cluster that the log belongs to, or empty if there is no log. */
     public Optional<LogIdentity> identity() {
-        return WalHeaderReader.identity(folder.disk());
+        return SegmentFinder.find(folder.disk()).stream().findFirst().map(this::readIdentity);
+    }
+
+    /** The head of a segment is durable before the segment has its name, so it can be damaged, but not torn. */
+    private LogIdentity readIdentity(SegmentName segment) {
+        try (DiskFile file = folder.disk().open(segment.fileName())) {
+            RecordReader reader = new RecordReader(file, 0, Seed.ANY);
+            boolean crcFirst = reader.next() == Step.RECORD && reader.type() == RecordType.CRC;
+            if (!crcFirst || reader.next() != Step.RECORD || reader.type() != RecordType.METADATA) {
+                throw StorageException.at(segment.fileName(), reader.start(), "the head of the segment is damaged");
+            }
+            return LogIdentity.read(reader.data());
+        }
     }
 
     /** Creates an empty log. Fails if there is one already. */
@@ -93,27 +105,6 @@ public final class MemberStorage implements AutoCloseable {
             }
         } finally {
             folder.lock().close();
-        }
-    }
-
-    /** Reads the identity at the start of a log without opening the log. */
-    private static final class WalHeaderReader {
-        /** Returns the member and the cluster that the log belongs to, or empty if there is no log. */
-        static Optional<LogIdentity> identity(Disk disk) {
-            List<SegmentName> segments = SegmentFinder.find(disk);
-            return segments.isEmpty() ? Optional.empty() : Optional.of(identity(disk, segments.get(0)));
-        }
-
-        /** The head of a segment is durable before the segment has its name, so it can be damaged, but not torn. */
-        private static LogIdentity identity(Disk disk, SegmentName segment) {
-            try (DiskFile file = disk.open(segment.fileName())) {
-                RecordReader reader = new RecordReader(file, 0, Seed.ANY);
-                boolean crcFirst = reader.next() == Step.RECORD && reader.type() == RecordType.CRC;
-                if (!crcFirst || reader.next() != Step.RECORD || reader.type() != RecordType.METADATA) {
-                    throw StorageException.at(segment.fileName(), reader.start(), "the head of the segment is damaged");
-                }
-                return LogIdentity.read(reader.data());
-            }
         }
     }
 }

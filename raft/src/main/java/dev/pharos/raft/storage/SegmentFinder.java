@@ -1,6 +1,5 @@
 package dev.pharos.raft.storage;
 
-import dev.pharos.raft.storage.WriteAheadLog.WalDirectory;
 import dev.pharos.raft.storage.disk.Disk;
 import dev.pharos.raft.storage.disk.StorageException;
 import java.util.Comparator;
@@ -29,6 +28,8 @@ public final class SegmentFinder {
 
     /** Deletes segments whose creation was interrupted by a crash. They contain nothing that was acknowledged. */
     static void removeUnfinished(Disk disk) {
-        disk.list().stream().filter(WalDirectory::isUnfinished).forEach(disk::delete);
+        disk.list().stream()
+                .filter(name -> name.endsWith(SegmentPreallocator.SUFFIX))
+                .forEach(disk::delete);
     }
 }

@@ -21,15 +21,13 @@ import java.util.zip.CRC32C;
  * Stores each snapshot in a file. To keep it consistent with the log, save a snapshot before you write its marker, and
  * delete only snapshots that are older than a durable marker. Then every marker from which the log may be read has its
  * file. Not thread-safe.
- *
- * <p>The files and the log are kept consistent by an order: a snapshot file is durable before its marker is written to
- * the log, and it is deleted only after the log has a newer marker.
  */
 public final class SnapshotStore {
     private static final System.Logger LOG = System.getLogger(SnapshotStore.class.getName());
     private static final Comparator<EntryId> NEWEST_FIRST = Comparator.comparingLong(EntryId::index)
             .thenComparingLong(EntryId::term)
             .reversed();
+    private static final String SUFFIX = ".snap";
     private static final String UNFINISHED = ".tmp";
     private static final String BROKEN = ".broken";
     private static final int MAX_FILE_BYTES = Integer.MAX_VALUE - 64;
@@ -42,7 +40,7 @@ public final class SnapshotStore {
 
     /** Saves a snapshot. It is durable when this method returns. */
     public void save(Snapshot snapshot) {
-        String name = SnapshotName.of(snapshot.at());
+        String name = nameOf(snapshot.at());
         String unfinished = name + UNFINISHED;
         ProtoWriter content = SnapshotFileCodec.encode(snapshot);
         try (DiskFile file = disk.create(unfinished)) {
@@ -55,7 +53,7 @@ public final class SnapshotStore {
 
     /** Loads a snapshot. Returns empty if the file doesn't exist or is damaged. A damaged file is renamed. */
     public Optional<Snapshot> load(EntryId at) {
-        String name = SnapshotName.of(at);
+        String name = nameOf(at);
         if (!disk.list().contains(name)) {
             return Optional.empty();
         }
@@ -88,14 +86,14 @@ public final class SnapshotStore {
     /** Returns the positions of the stored snapshots, newest first. */
     public List<EntryId> stored() {
         return disk.list().stream()
-                .flatMap(name -> SnapshotName.parse(name).stream())
+                .flatMap(name -> parseName(name).stream())
                 .sorted(NEWEST_FIRST)
                 .toList();
     }
 
     /** Deletes all but the newest {@code count} snapshots. */
     public void keepNewest(int count) {
-        stored().stream().skip(count).forEach(old -> disk.delete(SnapshotName.of(old)));
+        stored().stream().skip(count).forEach(old -> disk.delete(nameOf(old)));
         disk.syncDirectory();
     }
 
@@ -105,8 +103,7 @@ public final class SnapshotStore {
      */
     void keepMarked(Collection<EntryId> markers) {
         for (String name : disk.list()) {
-            boolean orphan =
-                    SnapshotName.parse(name).filter(at -> !markers.contains(at)).isPresent();
+            boolean orphan = parseName(name).filter(at -> !markers.contains(at)).isPresent();
             if (orphan || name.endsWith(UNFINISHED)) {
                 disk.delete(name);
             }
@@ -129,29 +126,13 @@ public final class SnapshotStore {
         }
     }
 
-    /** The file names of snapshots. They begin with the term and the index, so that they sort by age. */
-    private static final class SnapshotName {
-        private static final String SUFFIX = ".snap";
-        private static final int DIGITS = 16;
-        private static final int LENGTH = DIGITS + 1 + DIGITS + SUFFIX.length();
+    /** The name begins with the term and the index, so that the files sort by age. */
+    private static String nameOf(EntryId at) {
+        return String.format("%016x-%016x%s", at.term(), at.index(), SUFFIX);
+    }
 
-        static String of(EntryId at) {
-            return String.format("%016x-%016x%s", at.term(), at.index(), SUFFIX);
-        }
-
-        /** Returns the position of the snapshot, or empty if the name isn't that of a snapshot. */
-        static Optional<EntryId> parse(String name) {
-            if (name.length() != LENGTH || name.charAt(DIGITS) != '-' || !name.endsWith(SUFFIX)) {
-                return Optional.empty();
-            }
-            try {
-                return Optional.of(new EntryId(
-                        Long.parseUnsignedLong(name, 0, DIGITS, 16),
-                        Long.parseUnsignedLong(name, DIGITS + 1, DIGITS + 1 + DIGITS, 16)));
-            } catch (NumberFormatException e) {
-                return Optional.empty();
-            }
-        }
+    private static Optional<EntryId> parseName(String name) {
+        return SegmentName.parse(name, SUFFIX, EntryId::new);
     }
 
     /**

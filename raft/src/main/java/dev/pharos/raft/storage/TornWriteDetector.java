@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  * <p>This follows the rule of etcd, which looks for zeros in pieces of 512 bytes of the record's data, with intentional
  * differences. To avoid taking a few flipped bits for a torn write, the hole must reach to the end of its piece even if
  * the record ends earlier, the frame must agree with the header after it as far as that can be checked, and
- * {@link LaterBatchDetector} must find no later batch. To recognize sectors of which only half was written, the pieces
+ * {@link #hasLaterBatch} must find no later batch. To recognize sectors of which only half was written, the pieces
  * are half a sector long.
  */
 final class TornWriteDetector {
@@ -26,9 +26,14 @@ final class TornWriteDetector {
     /** Frame, type, checksum, and the tag and length of the data, with their maximum sizes. */
     private static final int MAX_HEADER_BYTES = RecordWriter.FRAME_BYTES + 2 + 6 + 6;
 
+    private static final long LENGTH_MASK = 0x00FF_FFFF_FFFF_FFFFL;
+    private static final int TYPE_TAG = 0x08;
+
     private final DiskFile file;
     private final long size;
     private final byte[] piece = new byte[PIECE_BYTES];
+    private final ByteBuffer head =
+            ByteBuffer.allocate(RecordWriter.FRAME_BYTES + 2).order(ByteOrder.LITTLE_ENDIAN);
 
     TornWriteDetector(DiskFile file) {
         this.file = file;
@@ -43,7 +48,7 @@ final class TornWriteDetector {
         if (damage.end() > size) {
             return true;
         }
-        return hasHole(damage) && !new LaterBatchDetector(file).followsRecordAt(damage.start());
+        return hasHole(damage) && !hasLaterBatch(damage.start());
     }
 
     private boolean hasHole(DamagedRecord damage) {
@@ -63,7 +68,7 @@ final class TornWriteDetector {
         // A hole of only eight bytes may also be a length field that flipped bits have turned into 0.
         boolean onlyLength = pieceEnd(offset) == offset + RecordWriter.FRAME_BYTES;
         OptionalLong next = onlyLength ? endByHeader(offset) : OptionalLong.empty();
-        return next.isEmpty() || !new LaterBatchDetector(file).followsRecordAt(next.getAsLong());
+        return next.isEmpty() || !hasLaterBatch(next.getAsLong());
     }
 
     private boolean isHole(long from) {
@@ -103,7 +108,10 @@ final class TornWriteDetector {
         }
         read(from, MAX_HEADER_BYTES);
         int at = RecordWriter.FRAME_BYTES;
-        if (piece[at] != 0x08 || piece[at + 1] < 1 || piece[at + 1] > RecordType.MAX_NUMBER || piece[at + 2] != 0x10) {
+        if (piece[at] != TYPE_TAG
+                || piece[at + 1] < 1
+                || piece[at + 1] > RecordType.MAX_NUMBER
+                || piece[at + 2] != 0x10) {
             return OptionalLong.empty();
         }
         at = varintEnd(at + 3);
@@ -141,56 +149,37 @@ final class TornWriteDetector {
     }
 
     /**
-     * Checks whether the records after a damaged one prove that it had been synced. A batch consists of entries and
-     * markers, followed by at most one hard state, and is synced before anything else is written. So if there are
-     * records after a hard state that follows an entry or marker, everything up to that hard state had been synced, and
-     * a power failure can't have damaged it.
+     * Returns whether a later batch begins after the record at {@code start}, using only the frames to find the
+     * records. A batch consists of entries and markers, followed by at most one hard state, and is synced before
+     * anything else is written. So if there are records after a hard state that follows an entry or marker, everything
+     * up to that hard state had been synced, and a power failure can't have damaged it.
      */
-    private static final class LaterBatchDetector {
-        private static final long LENGTH_MASK = 0x00FF_FFFF_FFFF_FFFFL;
-        private static final int TYPE_TAG = 0x08;
-
-        private final DiskFile file;
-        private final long size;
-        private final ByteBuffer head =
-                ByteBuffer.allocate(RecordWriter.FRAME_BYTES + 2).order(ByteOrder.LITTLE_ENDIAN);
-
-        LaterBatchDetector(DiskFile file) {
-            this.file = file;
-            this.size = file.size();
-        }
-
-        /**
-         * Returns whether a later batch begins after the record at {@code start}. Uses only the frames to find the
-         * records.
-         */
-        boolean followsRecordAt(long start) {
-            boolean inSyncedBatch = false;
-            boolean batchEnded = false;
-            long at = start;
-            while (readHead(at)) {
-                int type = head.get(RecordWriter.FRAME_BYTES) == TYPE_TAG ? head.get(RecordWriter.FRAME_BYTES + 1) : 0;
-                if (batchEnded && type > 0) {
-                    return true;
-                }
-                inSyncedBatch |= type == RecordType.ENTRY.number() || type == RecordType.MARKER.number();
-                batchEnded |= inSyncedBatch && type == RecordType.HARD_STATE.number();
-                at = recordEnd(at);
+    private boolean hasLaterBatch(long start) {
+        boolean inSyncedBatch = false;
+        boolean batchEnded = false;
+        long at = start;
+        while (readHead(at)) {
+            int type = head.get(RecordWriter.FRAME_BYTES) == TYPE_TAG ? head.get(RecordWriter.FRAME_BYTES + 1) : 0;
+            if (batchEnded && type > 0) {
+                return true;
             }
+            inSyncedBatch |= type == RecordType.ENTRY.number() || type == RecordType.MARKER.number();
+            batchEnded |= inSyncedBatch && type == RecordType.HARD_STATE.number();
+            at = recordEnd(at);
+        }
+        return false;
+    }
+
+    private boolean readHead(long at) {
+        if (size - at < head.capacity()) {
             return false;
         }
+        file.read(head.clear(), at);
+        return head.getLong(0) != 0 && recordEnd(at) <= size;
+    }
 
-        private boolean readHead(long at) {
-            if (size - at < head.capacity()) {
-                return false;
-            }
-            file.read(head.clear(), at);
-            return head.getLong(0) != 0 && recordEnd(at) <= size;
-        }
-
-        private long recordEnd(long at) {
-            long end = at + RecordWriter.FRAME_BYTES + (head.getLong(0) & LENGTH_MASK);
-            return (end + 7) & ~7L;
-        }
+    private long recordEnd(long at) {
+        long end = at + RecordWriter.FRAME_BYTES + (head.getLong(0) & LENGTH_MASK);
+        return (end + 7) & ~7L;
     }
 }

@@ -56,11 +56,11 @@ public final class WalRecovery {
         List<SegmentName> segments = SegmentFinder.find(disk);
         WalSummary summary = new WalSummary(segments);
         new WalScanner(disk, segments, summary).run();
-        Snapshot snapshot = snapshots.newestUsable(summary.markers());
+        Snapshot snapshot = snapshots.newestUsable(summary.markers);
         EntryCollector collector = new EntryCollector(snapshot.at());
         ScanEnd end = new WalScanner(disk, segmentsFrom(segments, snapshot.at()), collector).run();
-        HardState hardState = consistentHardState(summary.hardState(), snapshot.at(), collector.last(), end, segments);
-        return new LogContent(summary.identity(), snapshot, hardState, collector.entries());
+        HardState hardState = consistentHardState(summary.hardState, snapshot.at(), collector.last(), end, segments);
+        return new LogContent(summary.identity(), snapshot, hardState, collector.entries);
     }
 
     /** Reads the log, repairs its end if a crash has torn it, and prepares it for appending. */
@@ -77,22 +77,22 @@ public final class WalRecovery {
     private Optional<RecoveredLog> recover(EntryId oldest) {
         WalSummary summary = new WalSummary(segments);
         ScanEnd end = new WalScanner(disk, segmentsFrom(segments, oldest), summary).run();
-        Snapshot snapshot = snapshots.newestUsable(summary.markers());
+        Snapshot snapshot = snapshots.newestUsable(summary.markers);
         return snapshot.at().index() < oldest.index() ? Optional.empty() : Optional.of(recover(summary, end, snapshot));
     }
 
     private RecoveredLog recover(WalSummary summary, ScanEnd end, Snapshot snapshot) {
         EntryCollector collector = new EntryCollector(snapshot.at());
         new WalScanner(disk, segmentsFrom(segments, snapshot.at()), collector).run();
-        HardState hardState = consistentHardState(summary.hardState(), snapshot.at(), collector.last(), end, segments);
+        HardState hardState = consistentHardState(summary.hardState, snapshot.at(), collector.last(), end, segments);
 
         SegmentFinder.removeUnfinished(disk);
         repair(end);
         writeAgain(end);
-        snapshots.keepMarked(summary.markers());
-        WalEnd walEnd = new WalEnd(end.offset(), end.crc(), collector.last().index(), summary.hardState());
-        WriteAheadLog log = WriteAheadLog.resume(folder, summary.identity(), summary.chain(), walEnd);
-        return new RecoveredLog(summary.identity(), snapshot, hardState, collector.entries(), log);
+        snapshots.keepMarked(summary.markers);
+        WalEnd walEnd = new WalEnd(end.offset(), end.crc(), collector.last().index(), summary.hardState);
+        WriteAheadLog log = WriteAheadLog.resume(folder, summary.identity(), summary.chain, walEnd);
+        return new RecoveredLog(summary.identity(), snapshot, hardState, collector.entries, log);
     }
 
     /** The first index of a segment is the one after the end of the log when the segment began. */
@@ -243,19 +243,6 @@ public final class WalRecovery {
             chain.marked(marker.at().index(), segment.sequence());
         }
 
-        SegmentChain chain() {
-            return chain;
-        }
-
-        /** Returns the positions of all markers, in the order of the log. */
-        List<EntryId> markers() {
-            return markers;
-        }
-
-        HardState hardState() {
-            return hardState;
-        }
-
         LogIdentity identity() {
             if (identity == null) {
                 throw new IllegalStateException("no segment was read");
@@ -321,10 +308,6 @@ public final class WalRecovery {
         private boolean holds(EntryId at) {
             long place = at.index() - start.index() - 1;
             return place < entries.size() && entries.get((int) place).term() == at.term();
-        }
-
-        List<Entry> entries() {
-            return entries;
         }
 
         EntryId last() {

@@ -39,7 +39,7 @@ final class WalScanner {
                 RecordReader reader = new RecordReader(file, end.crc(), seed);
                 SyncedPrefix synced = scan(segment, reader);
                 requireEnd(segment.equals(newest), file, reader);
-                end = new ScanEnd(reader.end(), reader.crc(), synced.end());
+                end = new ScanEnd(reader.end(), reader.crc(), synced.proven);
                 seed = Seed.CHAINED;
             }
         }
@@ -137,10 +137,6 @@ final class WalScanner {
                 case HARD_STATE -> batchEnd = lastBinding;
                 case CRC, METADATA -> {}
             }
-        }
-
-        long end() {
-            return proven;
         }
     }
 }

@@ -298,12 +298,7 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /** A locked directory for a log, with the options for creating segments in it. */
-    record WalDirectory(Disk disk, DiskLock lock, WalOptions options, Executor background) {
-        /** Returns whether this is the name of an unfinished segment, which may be deleted. */
-        static boolean isUnfinished(String name) {
-            return name.endsWith(SegmentPreallocator.SUFFIX);
-        }
-    }
+    record WalDirectory(Disk disk, DiskLock lock, WalOptions options, Executor background) {}
 
     /** The segment to which the log currently appends. Not thread-safe. */
     private static final class ActiveSegment {

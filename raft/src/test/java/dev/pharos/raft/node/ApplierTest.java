@@ -38,17 +38,16 @@ class ApplierTest {
 
     @Test
     void a_long_batch_reports_progress_and_counts_at_its_end() {
-        Instrumentation instrumentation = new Instrumentation(
-                new RaftObserver() {},
-                () -> clock.addAndGet(Duration.ofMillis(15).toNanos()));
         // The test takes no snapshots, so the coordinator needs none of its dependencies.
-        SnapshotCoordinator keeper = new SnapshotCoordinator(NEVER, null, null, null, null);
+        SnapshotCoordinator keeper = new SnapshotCoordinator(NEVER, null, null, null, null, null);
         Applier<Integer> applier = new Applier<>(
                 new RecordingStateMachine(),
                 AppliedState.NOTHING,
                 new PendingProposals<>(10, 10),
                 keeper,
-                new Applier.Reports(sink, instrumentation));
+                sink,
+                new RaftObserver() {},
+                () -> clock.addAndGet(Duration.ofMillis(15).toNanos()));
         applier.apply(LongStream.rangeClosed(1, 10)
                 .mapToObj(index -> new Entry(EntryType.NORMAL, 1, index, RecordingStateMachine.command(index, 0)))
                 .toList());

@@ -67,21 +67,21 @@ class MailboxTest {
     }
 
     @Test
-    void the_bell_rings_for_quiet_items_only_when_asked_to() {
-        AtomicInteger rings = new AtomicInteger();
-        mailbox.setBell(rings::incrementAndGet);
-        mailbox.ring();
+    void the_consumer_is_woken_for_quiet_items_only_when_asked_to() {
+        AtomicInteger wakeUps = new AtomicInteger();
+        mailbox.setWakeUp(wakeUps::incrementAndGet);
+        mailbox.wakeConsumer();
         mailbox.offerQuietly(1);
-        assertThat(rings).hasValue(0);
-        mailbox.ring();
-        assertThat(rings).hasValue(1);
+        assertThat(wakeUps).hasValue(0);
+        mailbox.wakeConsumer();
+        assertThat(wakeUps).hasValue(1);
     }
 
     @Test
     void nothing_is_lost_between_many_writers_and_one_reader() throws Exception {
         Mailbox<Integer> shared = new Mailbox<>(100);
-        Semaphore rings = new Semaphore(0);
-        shared.setBell(rings::release);
+        Semaphore wakeUps = new Semaphore(0);
+        shared.setWakeUp(wakeUps::release);
         int writers = 4;
         int each = 5_000;
         List<CompletableFuture<Void>> writing = IntStream.range(0, writers)
@@ -94,7 +94,7 @@ class MailboxTest {
                 }))
                 .toList();
         List<Integer> read = new ArrayList<>();
-        while (read.size() < writers * each && rings.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        while (read.size() < writers * each && wakeUps.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             shared.drainTo(read, 64);
         }
         assertThat(writing)

@@ -21,56 +21,56 @@ public final class SteppedNode<R> {
     }
 
     public RaftCore core() {
-        return parts.loop().core();
+        return parts.loop.core();
     }
 
     public boolean hasLoopWork() {
-        return parts.loop().hasWork();
+        return parts.loop.hasWork();
     }
 
     public void turnLoop() {
-        parts.loop().turn();
+        parts.loop.turn();
     }
 
     public boolean hasLogWork() {
-        return parts.log().hasWork();
+        return parts.log.hasWork();
     }
 
     public void turnLog() {
-        parts.log().turn();
+        parts.log.turn();
     }
 
     public boolean hasReaderWork() {
-        return parts.reader().hasWork();
+        return parts.reader.hasWork();
     }
 
     public void turnReader() {
-        parts.reader().turn();
+        parts.reader.turn();
     }
 
     public boolean hasApplyWork() {
-        return parts.applier().hasWork();
+        return parts.applier.hasWork();
     }
 
     public void turnApply() {
-        parts.applier().turn();
+        parts.applier.turn();
     }
 
     /** Does what the tick thread does. */
     public void wake() {
-        parts.mailbox().put(loop -> {});
+        parts.mailbox.put(loop -> {});
     }
 
     public void receive(RaftMessage message) {
-        parts.mailbox().offer(loop -> loop.step(message));
+        parts.mailbox.offer(loop -> loop.step(message));
     }
 
     public void unreachable(long member) {
-        parts.mailbox().offer(loop -> loop.core().unreachable(member));
+        parts.mailbox.offer(loop -> loop.core().unreachable(member));
     }
 
     public void gone(long member) {
-        parts.mailbox().offer(loop -> loop.gone(member));
+        parts.mailbox.offer(loop -> loop.gone(member));
     }
 
     public CompletableFuture<R> propose(long requestId, Payload command) {
@@ -82,29 +82,29 @@ public final class SteppedNode<R> {
     }
 
     private CompletableFuture<R> propose(long requestId, Proposal proposal) {
-        CompletableFuture<R> future = parts.proposals().register(requestId);
-        if (!future.isDone() && !parts.mailbox().offer(loop -> loop.propose(requestId, proposal))) {
-            parts.proposals().fail(requestId, new OverloadedException("mailbox"));
+        CompletableFuture<R> future = parts.proposals.register(requestId);
+        if (!future.isDone() && !parts.mailbox.offer(loop -> loop.propose(requestId, proposal))) {
+            parts.proposals.fail(requestId, new OverloadedException("mailbox"));
         }
         return future;
     }
 
     public CompletableFuture<Long> readIndex() {
         CompletableFuture<Long> future = new CompletableFuture<>();
-        if (!parts.mailbox().offer(new LoopInput.Read<>(future))) {
+        if (!parts.mailbox.offer(new LoopInput.Read(future))) {
             future.completeExceptionally(new OverloadedException("mailbox"));
         }
         return future;
     }
 
     public void transferLeadership(long target) {
-        parts.mailbox().offer(loop -> loop.core().transferLeadership(target));
+        parts.mailbox.offer(loop -> loop.core().transferLeadership(target));
     }
 
     /** Simulates the end of the process: the member has no effects any more. */
     public void crash() {
-        parts.proposals().failAll(new ProposalOutcomeUnknownException("crashed"));
-        parts.reader().ended();
-        parts.loop().ended();
+        parts.proposals.failAll(new ProposalOutcomeUnknownException("crashed"));
+        parts.reader.ended();
+        parts.loop.ended();
     }
 }

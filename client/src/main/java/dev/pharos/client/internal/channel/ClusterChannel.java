@@ -4,11 +4,11 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import dev.pharos.client.internal.Futures.TransportThread;
 import dev.pharos.client.internal.IncompatibleLibraryError;
-import dev.pharos.client.internal.channel.ConnectionAcquisition.AuthenticatedConnection;
 import dev.pharos.client.internal.channel.ConnectionOptions.Login;
 import dev.pharos.client.internal.failover.ActiveEndpoint;
 import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
 import dev.pharos.client.internal.failover.RankedEndpoints;
+import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
@@ -21,7 +21,6 @@ import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
-import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
@@ -49,7 +48,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -66,14 +64,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends calls and opens streams to any serving member of the cluster, with failover, retries and login.
  *
- * <ul>
- *   <li>A call is retried until its timeout; the exception then says what is wrong with each endpoint.
- *   <li>It is sent to another member only if it can't be applied twice.
- *   <li>With a user name and password, calls carry an auth token. If a server rejects the token, the client logs in
- *       again and repeats the call once.
- * </ul>
+ * <pre>
+ *   call --&gt; connection to the active member --&gt; auth token (login if none) --&gt; send
+ *                 ^                                                              |
+ *                 +--- another member if a retry is safe; once with a new token -+
+ * </pre>
  *
- * <p>Thread-safe. Futures complete on the network thread, so dependent stages must not block.
+ * <p>The channel holds only what calls share: the {@link ActiveEndpoint}, which chooses the member, and the auth token.
+ * Each {@link UnaryCall}, {@link StreamingCall} and {@link ForwardedCall} runs its own attempts. gRPC's retries are
+ * turned off, because a call may go to another member only if it can't be applied twice, and that depends on etcd's
+ * errors ({@link FailureKind}). A call is retried until its timeout; the exception then says what is wrong with each
+ * endpoint.
+ *
+ * <p>Thread-safe. One event loop does all network I/O, runs the timers and completes the futures, so dependent stages
+ * must not block.
  */
 public final class ClusterChannel implements AutoCloseable {
     private static final String API_VERSION = "3.6";
@@ -88,12 +92,11 @@ public final class ClusterChannel implements AutoCloseable {
     static final RandomGenerator RANDOM = () -> ThreadLocalRandom.current().nextLong();
 
     private final ConnectionOptions options;
-    private final TransportMetrics transportMetrics;
     private final EventLoopGroup eventLoops;
     private final ConnectionFactory connectionFactory;
     private final ActiveEndpoint<GrpcConnection> activeEndpoint;
     private final AuthTokenCache authTokens;
-    private final Optional<MemberSync> sync;
+    private final AtomicBoolean isSyncStarted = new AtomicBoolean();
 
     /** The channel that created this one for a single endpoint or another user, and that closes it. */
     private final Optional<ClusterChannel> parent;
@@ -108,25 +111,19 @@ public final class ClusterChannel implements AutoCloseable {
             Optional<ClusterChannel> parent,
             Optional<ActiveEndpoint<GrpcConnection>> shared) {
         this.options = options;
-        this.transportMetrics = connectionFactory.metrics();
         this.eventLoops = eventLoops;
         this.connectionFactory = connectionFactory;
         this.parent = parent;
         FailoverContext failoverContext =
                 new FailoverContext(eventLoops.next(), System::nanoTime, RANDOM, options.failbackInterval());
-        long rankingSeed = RANDOM.nextLong();
         this.activeEndpoint = shared.orElseGet(() -> new ActiveEndpoint<>(
-                new RankedEndpoints<>(options.endpoints(), connectionFactory::create, rankingSeed),
+                new RankedEndpoints<>(options.endpoints(), connectionFactory::create, RANDOM.nextLong()),
                 failoverContext,
                 this::logOutage));
         this.authTokens = new AuthTokenCache(
                 options.login(),
                 request -> call(
                         RpcRequest.idempotent(AuthGrpc.getAuthenticateMethod(), request, options.connectTimeout())));
-        this.sync = options.autoSyncInterval().map(interval -> {
-            AdvertisedUrlFilter urls = new AdvertisedUrlFilter(options.endpoints(), connectionFactory::usesTls);
-            return new MemberSync(this, urls, interval, options.connectTimeout());
-        });
     }
 
     /**
@@ -135,18 +132,29 @@ public final class ClusterChannel implements AutoCloseable {
      * @throws IllegalArgumentException if the options name files that can't be used
      */
     public static ClusterChannel open(ConnectionOptions options, ClientMetrics metrics) {
-        EventLoopGroup eventLoops = EventLoopFactory.create();
+        EventLoopGroup eventLoops = newEventLoop();
         try {
             return new ClusterChannel(
                     options,
                     eventLoops,
-                    new ConnectionFactory(options, eventLoops, new TransportMetrics(metrics)),
+                    new ConnectionFactory(options, eventLoops, metrics),
                     Optional.empty(),
                     Optional.empty());
         } catch (RuntimeException unusable) {
             EventLoopShutdown.begin(eventLoops);
             throw unusable;
         }
+    }
+
+    // The replacement doesn't exist in Netty 4.1, which many applications use.
+    @SuppressWarnings("deprecation")
+    private static EventLoopGroup newEventLoop() {
+        return new NioEventLoopGroup(1, new DefaultThreadFactory("pharos-client", true) {
+            @Override
+            protected Thread newThread(Runnable task, String name) {
+                return new EventLoopThread(task, name);
+            }
+        });
     }
 
     /**
@@ -199,13 +207,12 @@ public final class ClusterChannel implements AutoCloseable {
     /** Sends a request. The future can only fail with a {@link CallFailedException}. */
     public <Q, A> CompletableFuture<A> call(RpcRequest<Q, A> request) {
         UnaryCall<Q, A> call = new UnaryCall<>(this, request);
-        transportMetrics.recordCall(request.method(), call.answer());
         try {
             call.track();
             if (closed) {
                 call.abort();
             } else {
-                sync.ifPresent(MemberSync::start);
+                startMemberSync();
                 call.start();
             }
         } catch (RejectedExecutionException closedConcurrently) {
@@ -230,13 +237,13 @@ public final class ClusterChannel implements AutoCloseable {
             LeaderRequirement leaderRequirement,
             Metadata headers) {
         StreamingCall<Q, A> stream = new StreamingCall<>(this, method, listener, leaderRequirement, headers);
-        transportMetrics.streamOpened();
+        metrics().add(ClientMeter.STREAMS, 1);
         try {
             activeEndpoint.track(stream);
             if (closed) {
                 stream.abort();
             } else {
-                sync.ifPresent(MemberSync::start);
+                startMemberSync();
                 stream.start();
             }
         } catch (RejectedExecutionException closedConcurrently) {
@@ -248,7 +255,7 @@ public final class ClusterChannel implements AutoCloseable {
     /** Starts a call for someone else, as a proxy does. Call it on the {@linkplain #eventLoop event loop}. */
     public <Q, A> ForwardedCall<Q, A> forward(
             MethodDescriptor<Q, A> method, ForwardedCall.Options options, ClientCall.Listener<A> listener) {
-        sync.ifPresent(MemberSync::start);
+        startMemberSync();
         ForwardedCall<Q, A> call = new ForwardedCall<>(this, method, options, listener);
         call.start();
         return call;
@@ -261,19 +268,52 @@ public final class ClusterChannel implements AutoCloseable {
 
     /** Returns the receiver of the client's metrics. */
     public ClientMetrics metrics() {
-        return transportMetrics.metrics();
+        return connectionFactory.metrics();
     }
 
-    TransportMetrics transportMetrics() {
-        return transportMetrics;
+    /** Finds a member that meets the requirement. Searches until the future is cancelled. */
+    CompletableFuture<GrpcConnection> findMember(LeaderRequirement leaderRequirement) {
+        return switch (leaderRequirement) {
+            case REQUIRED -> activeEndpoint.findServing();
+            case NOT_REQUIRED -> activeEndpoint.findConnected();
+        };
     }
 
+    /**
+     * Waits for a connection to a member and for a valid auth token. There is no timeout: it continues until the future
+     * is cancelled, and fails only if the login is rejected.
+     */
     CompletableFuture<AuthenticatedConnection> acquireConnection(
-            MethodDescriptor<?, ?> method, LeaderRequirement leaderRequirement) {
-        return Rpc.AUTHENTICATE.is(method)
-                ? ConnectionAcquisition.acquire(
-                        activeEndpoint, leaderRequirement, () -> CompletableFuture.completedFuture(NO_TOKEN))
-                : ConnectionAcquisition.acquire(activeEndpoint, leaderRequirement, authTokens::get);
+            MethodDescriptor<?, ?> method, LeaderRequirement leader) {
+        CompletableFuture<AuthenticatedConnection> result = new CompletableFuture<>();
+        acquire(method, leader, result);
+        return result;
+    }
+
+    private void acquire(
+            MethodDescriptor<?, ?> method,
+            LeaderRequirement leader,
+            CompletableFuture<AuthenticatedConnection> result) {
+        CompletableFuture<GrpcConnection> member = findMember(leader);
+        if (!member.isDone()) {
+            detach(result.whenComplete((acquired, failure) -> member.cancel(false)));
+        }
+        detach(member.thenAccept(connection -> detach(tokenFor(method).whenComplete((token, failure) -> {
+            if (token != null) {
+                result.complete(new AuthenticatedConnection(connection, token));
+            } else if (!result.isDone()
+                    && CompletionCause.of(failure) instanceof CallFailedException login
+                    && login.isTimeout()) {
+                // The login timeout is shorter than that of many calls that wait for it.
+                acquire(method, leader, result);
+            } else {
+                result.completeExceptionally(CompletionCause.of(failure));
+            }
+        }))));
+    }
+
+    private CompletableFuture<AuthToken> tokenFor(MethodDescriptor<?, ?> method) {
+        return Rpc.AUTHENTICATE.is(method) ? CompletableFuture.completedFuture(NO_TOKEN) : authTokens.get();
     }
 
     /** Returns the stream that may carry a request; null if the request must be made alone. */
@@ -320,6 +360,34 @@ public final class ClusterChannel implements AutoCloseable {
         return options.messageLimits().maxSendBytes();
     }
 
+    /** Starts to update the endpoints from the cluster's member list when the client is first used. */
+    private void startMemberSync() {
+        Optional<Duration> interval = options.autoSyncInterval();
+        if (interval.isPresent() && !isSyncStarted.get() && isSyncStarted.compareAndSet(false, true)) {
+            AdvertisedUrlFilter urls = new AdvertisedUrlFilter(options.endpoints(), connectionFactory::usesTls);
+            eventLoop().execute(() -> syncMembers(urls, interval.get().toMillis()));
+        }
+    }
+
+    /** If the request fails or returns no usable endpoint, the known ones are kept. */
+    private void syncMembers(AdvertisedUrlFilter urls, long intervalMillis) {
+        MemberListRequest request =
+                MemberListRequest.newBuilder().setLinearizable(true).build();
+        CompletableFuture<MemberListResponse> list =
+                call(RpcRequest.idempotent(ClusterGrpc.getMemberListMethod(), request, options.connectTimeout()));
+        detach(list.whenCompleteAsync(
+                (answer, failure) -> {
+                    List<Endpoint> members = answer == null ? List.of() : urls.filter(answer.getMembersList());
+                    if (!members.isEmpty()) {
+                        activeEndpoint.updateMembers(members);
+                    }
+                    // The interval varies by 10 %, so that clients that started together spread out.
+                    long delay = intervalMillis - intervalMillis / 10 + RANDOM.nextLong(intervalMillis / 5 + 1);
+                    detach(eventLoop().schedule(() -> syncMembers(urls, intervalMillis), delay, TimeUnit.MILLISECONDS));
+                },
+                eventLoop()));
+    }
+
     /** Calls without a timeout would otherwise wait without any sign of the outage. */
     private void logOutage() {
         if (closed) {
@@ -355,7 +423,7 @@ public final class ClusterChannel implements AutoCloseable {
     static Metadata headers(AuthToken token, LeaderRequirement leaderRequirement) {
         Metadata headers = new Metadata();
         headers.put(VERSION, API_VERSION);
-        token.text().ifPresent(text -> headers.put(TOKEN, text));
+        token.text.ifPresent(text -> headers.put(TOKEN, text));
         if (leaderRequirement == LeaderRequirement.REQUIRED) {
             headers.put(CallHeaders.HAS_LEADER, "true");
         }
@@ -377,6 +445,30 @@ public final class ClusterChannel implements AutoCloseable {
             parent.get().children.remove(this);
         } else {
             EventLoopShutdown.begin(eventLoops);
+        }
+    }
+
+    /** A connection to a member, and the auth token for requests on it. */
+    record AuthenticatedConnection(GrpcConnection connection, AuthToken token) {}
+
+    /** The token of one login, or none if the servers don't use authentication. Compared by identity. Thread-safe. */
+    static final class AuthToken {
+        private final Optional<String> text;
+        private volatile boolean accepted;
+
+        AuthToken(Optional<String> text) {
+            this.text = text;
+        }
+
+        /** Called when a server accepted a request with this token. */
+        void markAccepted() {
+            if (!accepted) {
+                accepted = true;
+            }
+        }
+
+        boolean wasAccepted() {
+            return accepted;
         }
     }
 
@@ -419,8 +511,7 @@ public final class ClusterChannel implements AutoCloseable {
             try {
                 List<String> secrets = given.secrets().get();
                 return given.user()
-                        .map(user ->
-                                logIn(user, inTryingOrder(secrets)).exceptionally(AuthTokenCache::emptyIfAuthDisabled))
+                        .map(user -> logIn(user, inTryingOrder(secrets)))
                         .orElseGet(() -> CompletableFuture.completedFuture(Optional.of(secrets.get(0))));
             } catch (IllegalArgumentException unreadable) {
                 // The file may be in the middle of being replaced, so watches and leases must try again.
@@ -438,6 +529,7 @@ public final class ClusterChannel implements AutoCloseable {
                     : List.of(passwords.get(first), passwords.get(1 - first), passwords.get(first));
         }
 
+        /** Tries the passwords in turn. There is no token if authentication is disabled. */
         private CompletableFuture<Optional<String>> logIn(String user, List<String> passwords) {
             String password = passwords.get(0);
             return login.apply(AuthenticateRequest.newBuilder()
@@ -448,19 +540,18 @@ public final class ClusterChannel implements AutoCloseable {
                         acceptedPassword = password;
                         return Optional.of(answer.getToken());
                     })
-                    .exceptionallyCompose(failure -> passwords.size() > 1
-                                    && CompletionCause.of(failure) instanceof CallFailedException refused
-                                    && refused.is(EtcdError.AUTH_FAILED)
-                            ? logIn(user, passwords.subList(1, passwords.size()))
-                            : CompletableFuture.failedFuture(failure));
-        }
-
-        private static Optional<String> emptyIfAuthDisabled(Throwable thrown) {
-            Throwable failure = CompletionCause.of(thrown);
-            if (failure instanceof CallFailedException callFailure && callFailure.is(EtcdError.AUTH_NOT_ENABLED)) {
-                return Optional.empty();
-            }
-            throw new CompletionException(failure);
+                    .exceptionallyCompose(thrown -> {
+                        Throwable failure = CompletionCause.of(thrown);
+                        if (failure instanceof CallFailedException refused) {
+                            if (refused.is(EtcdError.AUTH_NOT_ENABLED)) {
+                                return CompletableFuture.completedFuture(Optional.empty());
+                            }
+                            if (refused.is(EtcdError.AUTH_FAILED) && passwords.size() > 1) {
+                                return logIn(user, passwords.subList(1, passwords.size()));
+                            }
+                        }
+                        return CompletableFuture.failedFuture(failure);
+                    });
         }
 
         /**
@@ -475,86 +566,6 @@ public final class ClusterChannel implements AutoCloseable {
                 current = null;
             }
             return credentials.filter(Login::isRenewable).isPresent();
-        }
-    }
-
-    /**
-     * Updates the endpoints from the cluster's member list at a fixed interval. Starts when the client is first used.
-     * If a request fails or returns no usable endpoint, the known ones are kept.
-     */
-    private static final class MemberSync {
-        private static final MemberListRequest REQUEST =
-                MemberListRequest.newBuilder().setLinearizable(true).build();
-
-        private final ClusterChannel channel;
-        private final AdvertisedUrlFilter urlFilter;
-        private final Duration interval;
-        private final Duration timeout;
-        private final AtomicBoolean started = new AtomicBoolean();
-
-        MemberSync(ClusterChannel channel, AdvertisedUrlFilter urlFilter, Duration interval, Duration timeout) {
-            this.channel = channel;
-            this.urlFilter = urlFilter;
-            this.interval = interval;
-            this.timeout = timeout;
-        }
-
-        void start() {
-            if (!started.get() && started.compareAndSet(false, true)) {
-                channel.eventLoop().execute(this::sync);
-            }
-        }
-
-        private void sync() {
-            detach(channel.call(RpcRequest.idempotent(ClusterGrpc.getMemberListMethod(), REQUEST, timeout))
-                    .whenCompleteAsync(
-                            (answer, failure) -> {
-                                if (answer != null) {
-                                    update(answer);
-                                }
-                                scheduleNext();
-                            },
-                            channel.eventLoop()));
-        }
-
-        private void update(MemberListResponse answer) {
-            List<Endpoint> members = urlFilter.filter(answer.getMembersList());
-            if (!members.isEmpty()) {
-                channel.activeEndpoint().updateMembers(members);
-            }
-        }
-
-        /** The interval varies by 10 %, so that clients that started together spread out. */
-        private void scheduleNext() {
-            long millis = interval.toMillis();
-            long delay = millis - millis / 10 + ThreadLocalRandom.current().nextLong(millis / 5 + 1);
-            detach(channel.eventLoop().schedule(this::sync, delay, TimeUnit.MILLISECONDS));
-        }
-    }
-
-    /** Creates the client's event loop: one daemon thread that does all network I/O and runs all timers. */
-    private static final class EventLoopFactory {
-        // The replacement doesn't exist in Netty 4.1, which many applications use.
-        @SuppressWarnings("deprecation")
-        static EventLoopGroup create() {
-            return new NioEventLoopGroup(1, new EventLoopThreadFactory());
-        }
-
-        private static final class EventLoopThreadFactory extends DefaultThreadFactory {
-            EventLoopThreadFactory() {
-                super("pharos-client", true);
-            }
-
-            @Override
-            protected Thread newThread(Runnable task, String name) {
-                return new EventLoopThread(task, name);
-            }
-        }
-
-        private static final class EventLoopThread extends FastThreadLocalThread implements TransportThread {
-            EventLoopThread(Runnable task, String name) {
-                super(task, name);
-            }
         }
     }
 
@@ -591,16 +602,13 @@ public final class ClusterChannel implements AutoCloseable {
                 return Stream.of(KeyRange.from(delete.getKey(), delete.getRangeEnd()));
             }
             if (request instanceof TxnRequest txn) {
-                Stream<KeyRange> conditions = txn.getCompareList().stream().map(RequestText::keys);
+                Stream<KeyRange> conditions = txn.getCompareList().stream()
+                        .map(condition -> KeyRange.from(condition.getKey(), condition.getRangeEnd()));
                 Stream<RequestOp> operations =
                         Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream());
                 return Stream.concat(conditions, operations.flatMap(RequestText::keys));
             }
             return Stream.empty();
-        }
-
-        private static KeyRange keys(Compare condition) {
-            return KeyRange.from(condition.getKey(), condition.getRangeEnd());
         }
 
         private static Stream<KeyRange> keys(RequestOp operation) {
@@ -670,6 +678,12 @@ public final class ClusterChannel implements AutoCloseable {
             } catch (UnknownHostException notNumeric) {
                 return false;
             }
+        }
+    }
+
+    private static final class EventLoopThread extends FastThreadLocalThread implements TransportThread {
+        EventLoopThread(Runnable task, String name) {
+            super(task, name);
         }
     }
 }

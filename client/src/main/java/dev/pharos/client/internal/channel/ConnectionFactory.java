@@ -1,8 +1,12 @@
 package dev.pharos.client.internal.channel;
 
+import dev.pharos.client.metrics.ClientMeter;
+import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.internal.tls.ClientTls;
 import dev.pharos.wire.internal.tls.ReloadingFiles;
+import io.grpc.Attributes;
+import io.grpc.ClientTransportFilter;
 import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.AbstractByteBufAllocator;
@@ -33,30 +37,38 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionFactory {
     private final ConnectionOptions options;
-    private final TransportMetrics metrics;
+    private final ClientMetrics metrics;
     private final EventLoopGroup eventLoops;
     private @Nullable ReloadingSslContext tls;
 
     /** @throws IllegalArgumentException if the TLS files can't be used */
-    ConnectionFactory(ConnectionOptions options, EventLoopGroup eventLoops, TransportMetrics metrics) {
+    ConnectionFactory(ConnectionOptions options, EventLoopGroup eventLoops, ClientMetrics metrics) {
         this.options = options;
         this.metrics = metrics;
         this.eventLoops = eventLoops;
-        this.tls = options.tls().isPresent()
-                ? new ReloadingSslContext(options.tls().get())
-                : null;
+        this.tls = options.tls().map(ReloadingSslContext::new).orElse(null);
     }
 
     GrpcConnection create(Endpoint endpoint) {
-        long timeoutNanos = options.connectTimeout().toNanos();
+        Duration timeout = options.connectTimeout();
+        int timeoutMillis = (int) Math.min(Math.max(1, timeout.toMillis()), Integer.MAX_VALUE);
         NettyChannelBuilder builder = channelBuilder(endpoint)
                 .eventLoopGroup(eventLoops)
                 .directExecutor()
                 .withOption(ChannelOption.ALLOCATOR, HeapAllocator.INSTANCE)
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, millis(options.connectTimeout()))
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
                 .maxInboundMessageSize(options.messageLimits().maxReceiveBytes())
                 .disableRetry();
-        metrics.countConnections(builder);
+        // Old versions of gRPC have no transport filters. They can still be used without metrics.
+        if (metrics != ClientMetrics.NONE) {
+            builder.addTransportFilter(new ClientTransportFilter() {
+                @Override
+                public Attributes transportReady(Attributes connection) {
+                    metrics.add(ClientMeter.CONNECTIONS, 1);
+                    return connection;
+                }
+            });
+        }
         Duration keepAliveTime = options.keepAlive().time();
         if (!keepAliveTime.isZero()) {
             builder.keepAliveTime(keepAliveTime.toNanos(), TimeUnit.NANOSECONDS)
@@ -68,15 +80,11 @@ final class ConnectionFactory {
         } else {
             builder.negotiationType(NegotiationType.PLAINTEXT);
         }
-        return new GrpcConnection(endpoint, builder.build(), timeoutNanos);
+        return new GrpcConnection(endpoint, builder.build(), timeout.toNanos());
     }
 
-    TransportMetrics metrics() {
+    ClientMetrics metrics() {
         return metrics;
-    }
-
-    private static int millis(Duration timeout) {
-        return (int) Math.min(Math.max(1, timeout.toMillis()), Integer.MAX_VALUE);
     }
 
     /** A numeric address bypasses gRPC's name resolvers, of which the application may have installed others. */

@@ -37,14 +37,7 @@ public record ConnectionOptions(
     public record Login(Optional<String> user, Supplier<List<String>> secrets, boolean isRenewable) {}
 
     /** HTTP/2 pings: their interval, and how long to wait for an answer. A zero interval disables them. */
-    public record KeepAlive(Duration time, Duration timeout) {
-        private static final KeepAlive DISABLED = new KeepAlive(Duration.ZERO, Duration.ZERO);
-
-        /** Returns the setting without pings. */
-        static KeepAlive disabled() {
-            return DISABLED;
-        }
-    }
+    public record KeepAlive(Duration time, Duration timeout) {}
 
     /** Limits the size of single messages. */
     public record MessageLimits(int maxSendBytes, int maxReceiveBytes) {

@@ -177,9 +177,7 @@ public final class ForwardedCall<Q, A> {
         if (isEnded) {
             return;
         }
-        CompletableFuture<GrpcConnection> member = needsLeader()
-                ? channel.activeEndpoint().findServing()
-                : channel.activeEndpoint().findConnected();
+        CompletableFuture<GrpcConnection> member = channel.findMember(options.leaderRequirement());
         if (member.isDone()) {
             connect(member.join());
             return;
@@ -259,7 +257,7 @@ public final class ForwardedCall<Q, A> {
                                     .withDeadline(options.deadline().orElse(null))
                                     .withExecutor(loop)
                                     .withStreamTracerFactory(tracer)
-                                    .withStreamTracerFactory(new PartialResponseTracer(this)));
+                                    .withStreamTracerFactory(new PartialResponseTracer()));
         }
 
         void start() {
@@ -324,36 +322,31 @@ public final class ForwardedCall<Q, A> {
             }
             end(status, trailers);
         }
-    }
 
-    /** Counts the bytes of the response that is arriving. gRPC calls it on the event loop. */
-    private final class PartialResponseTracer extends ClientStreamTracer.Factory {
-        private final Attempt owner;
-        private long receivedBytes;
+        /** Counts the bytes of the response that is arriving. gRPC calls it on the event loop. */
+        private final class PartialResponseTracer extends ClientStreamTracer.Factory {
+            private long receivedBytes;
 
-        PartialResponseTracer(Attempt owner) {
-            this.owner = owner;
-        }
+            @Override
+            public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+                return new ClientStreamTracer() {
+                    @Override
+                    public void inboundWireSize(long bytes) {
+                        receivedBytes += bytes;
+                        loop.execute(PartialResponseTracer.this::report);
+                    }
 
-        @Override
-        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
-            return new ClientStreamTracer() {
-                @Override
-                public void inboundWireSize(long bytes) {
-                    receivedBytes += bytes;
-                    loop.execute(PartialResponseTracer.this::report);
+                    @Override
+                    public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
+                        receivedBytes = 0;
+                    }
+                };
+            }
+
+            private void report() {
+                if (attempt == Attempt.this && receivedBytes > 0) {
+                    onPartialResponse.accept(receivedBytes);
                 }
-
-                @Override
-                public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
-                    receivedBytes = 0;
-                }
-            };
-        }
-
-        private void report() {
-            if (attempt == owner && receivedBytes > 0) {
-                onPartialResponse.accept(receivedBytes);
             }
         }
     }

@@ -1,6 +1,8 @@
 package dev.pharos.client.internal.channel;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
+import dev.pharos.client.internal.channel.ClusterChannel.AuthToken;
 import dev.pharos.client.internal.failover.MemberConnection;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.ErrorHints;
@@ -10,7 +12,6 @@ import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
@@ -31,6 +32,10 @@ final class GrpcConnection implements MemberConnection {
     private static final long DIAGNOSIS_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long LONG_AGO_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final String NO_ANSWER = "no answer";
+    private static final RangeRequest HEALTH_READ = RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("health"))
+            .setCountOnly(true)
+            .build();
 
     /** Longer than the intervals of a watch's confirmations, and of the renewals of a lease with the usual TTL. */
     private static final long TERM_VALIDITY_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -66,9 +71,10 @@ final class GrpcConnection implements MemberConnection {
 
     private volatile String lastFailure = NO_ANSWER;
 
-    /** Guarded by {@code this}, like the counter. */
+    @GuardedBy("this")
     private @Nullable Multiplexer multiplexer;
 
+    @GuardedBy("this")
     private int calls;
 
     /** @param timeoutNanos for a connection attempt and for a health check */
@@ -173,12 +179,12 @@ final class GrpcConnection implements MemberConnection {
     @Override
     public CompletableFuture<Boolean> checkHealth() {
         isInDoubt = true;
-        return QuorumHealthCheck.run(channel, timeoutNanos).thenApply(this::recordHealthCheck);
+        return readHealthKey(timeoutNanos).thenApply(this::recordHealthCheck);
     }
 
     private boolean recordHealthCheck(Status status) {
         isUnresponsive = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-        boolean serves = QuorumHealthCheck.isHealthy(status);
+        boolean serves = isHealthy(status);
         isInDoubt = !serves;
         if (!serves) {
             recordFailure(status);
@@ -240,7 +246,7 @@ final class GrpcConnection implements MemberConnection {
         if (channel.getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
             return CompletableFuture.completedFuture(lastFailure);
         }
-        return QuorumHealthCheck.run(channel, DIAGNOSIS_TIMEOUT_NANOS).thenApply(ErrorHints::describeConnectionFailure);
+        return readHealthKey(DIAGNOSIS_TIMEOUT_NANOS).thenApply(ErrorHints::describeConnectionFailure);
     }
 
     @Override
@@ -255,39 +261,32 @@ final class GrpcConnection implements MemberConnection {
     }
 
     /**
-     * A health check that only a member with a leader and a quorum passes: a linearizable read of the key
-     * {@code health}. The key need not exist, and a missing permission counts as healthy.
+     * Sends a linearizable read, which only a member with a leader and a quorum answers. The key need not exist. The
+     * future completes with the status of the call and never fails.
      */
-    private static final class QuorumHealthCheck {
-        private static final RangeRequest REQUEST = RangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("health"))
-                .setCountOnly(true)
-                .build();
+    private CompletableFuture<Status> readHealthKey(long deadlineNanos) {
+        CompletableFuture<Status> result = new CompletableFuture<>();
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadlineNanos, TimeUnit.NANOSECONDS);
+        ClientCall<RangeRequest, RangeResponse> call = channel.newCall(KVGrpc.getRangeMethod(), options);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        result.complete(status);
+                    }
+                },
+                ClusterChannel.headers(ClusterChannel.NO_TOKEN, LeaderRequirement.REQUIRED));
+        call.request(2);
+        call.sendMessage(HEALTH_READ);
+        call.halfClose();
+        return result;
+    }
 
-        /** Sends the read. The future completes with the status of the call and never fails. */
-        static CompletableFuture<Status> run(Channel channel, long timeoutNanos) {
-            CompletableFuture<Status> result = new CompletableFuture<>();
-            CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
-            ClientCall<RangeRequest, RangeResponse> call = channel.newCall(KVGrpc.getRangeMethod(), options);
-            call.start(
-                    new ClientCall.Listener<>() {
-                        @Override
-                        public void onClose(Status status, Metadata trailers) {
-                            result.complete(status);
-                        }
-                    },
-                    ClusterChannel.headers(ClusterChannel.NO_TOKEN, LeaderRequirement.REQUIRED));
-            call.request(2);
-            call.sendMessage(REQUEST);
-            call.halfClose();
-            return result;
-        }
-
-        static boolean isHealthy(Status result) {
-            return switch (result.getCode()) {
-                case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, UNIMPLEMENTED -> false;
-                default -> !EtcdError.NOT_SUPPORTED_FOR_LEARNER.message().equals(result.getDescription());
-            };
-        }
+    /** A missing permission counts as healthy. */
+    private static boolean isHealthy(Status result) {
+        return switch (result.getCode()) {
+            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, UNIMPLEMENTED -> false;
+            default -> !EtcdError.NOT_SUPPORTED_FOR_LEARNER.message().equals(result.getDescription());
+        };
     }
 }

@@ -2,8 +2,10 @@ package dev.pharos.client.internal.channel;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.pharos.client.internal.channel.ClusterChannel.AuthToken;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.proto.pharospb.Answer;
@@ -52,16 +54,26 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
     private final ScheduledExecutorService loop;
     private final int maxResponseBytes;
 
-    /** Guarded by {@code this}, like all mutable fields. */
+    @GuardedBy("this")
     private final Map<Long, CarriedCall> open = new HashMap<>();
 
     /** Calls and cancellations. */
+    @GuardedBy("this")
     private final Queue<Call> unsent = new ArrayDeque<>();
 
+    @GuardedBy("this")
     private long lastId;
+
+    @GuardedBy("this")
     private boolean isAccepted;
+
+    @GuardedBy("this")
     private boolean isRetired;
+
+    @GuardedBy("this")
     private boolean isSendScheduled;
+
+    @GuardedBy("this")
     private long replaceableAt = System.nanoTime() + REOPEN_NANOS;
 
     Multiplexer(Channel channel, AuthToken token, ScheduledExecutorService loop, int maxResponseBytes) {
@@ -76,23 +88,20 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
         loop.execute(() -> {
             stream.start(this, ClusterChannel.headers(token, LeaderRequirement.NOT_REQUIRED));
             stream.request(1);
-            retireIfIdleSince(0);
+            scheduleIdleCheck(0);
         });
     }
 
-    private void retireIfIdleSince(long id) {
-        detach(loop.schedule(
-                () -> {
-                    synchronized (this) {
-                        if (lastId == id && open.isEmpty()) {
-                            retire();
-                        } else if (!isRetired) {
-                            retireIfIdleSince(lastId);
-                        }
-                    }
-                },
-                IDLE_SECONDS,
-                TimeUnit.SECONDS));
+    private void scheduleIdleCheck(long id) {
+        detach(loop.schedule(() -> retireIfIdleSince(id), IDLE_SECONDS, TimeUnit.SECONDS));
+    }
+
+    private synchronized void retireIfIdleSince(long id) {
+        if (lastId == id && open.isEmpty()) {
+            retire();
+        } else if (!isRetired) {
+            scheduleIdleCheck(lastId);
+        }
     }
 
     synchronized boolean takesCalls() {
@@ -134,6 +143,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
         }
     }
 
+    @GuardedBy("this")
     private void sendSoon() {
         if (!isSendScheduled && !loop.isShutdown()) {
             isSendScheduled = true;

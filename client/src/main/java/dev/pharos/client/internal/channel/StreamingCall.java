@@ -2,14 +2,15 @@ package dev.pharos.client.internal.channel;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
-import dev.pharos.client.internal.channel.ConnectionAcquisition.AuthenticatedConnection;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.internal.channel.ClusterChannel.AuthenticatedConnection;
 import dev.pharos.client.internal.failover.ActiveEndpoint.TrackedCall;
 import dev.pharos.client.internal.failover.ResponseTimer;
+import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import io.grpc.CallOptions;
@@ -76,12 +77,10 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
             }
         }
         detach(pending.whenComplete((acquired, failure) -> {
-            if (acquired != null) {
-                if (start(acquired)) {
-                    listener.onStart();
-                }
-            } else if (failure != null) {
-                onAcquisitionFailed(CompletionCause.of(failure));
+            if (failure != null) {
+                end(Optional.of(Futures.callFailure(failure, Outcome.NOT_APPLIED)));
+            } else if (start(acquired)) {
+                listener.onStart();
             }
         }));
     }
@@ -106,13 +105,6 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
         return true;
     }
 
-    private void onAcquisitionFailed(Throwable failure) {
-        end(Optional.of(
-                failure instanceof CallFailedException known
-                        ? known
-                        : CallFailedException.of(Status.fromThrowable(failure), Outcome.NOT_APPLIED)));
-    }
-
     private void end(Optional<CallFailedException> failure) {
         ClientCall<Q, A> activeCall;
         CompletableFuture<AuthenticatedConnection> pending;
@@ -131,7 +123,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
             activeCall.cancel("the stream was closed", null);
         }
         channel.activeEndpoint().untrack(this);
-        channel.transportMetrics().streamClosed();
+        channel.metrics().add(ClientMeter.STREAMS, -1);
         listener.onEnd(failure);
     }
 

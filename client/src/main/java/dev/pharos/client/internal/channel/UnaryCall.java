@@ -4,10 +4,13 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import dev.pharos.client.internal.channel.ConnectionAcquisition.AuthenticatedConnection;
+import dev.pharos.client.internal.channel.ClusterChannel.AuthenticatedConnection;
 import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
 import dev.pharos.client.internal.failover.ActiveEndpoint.TrackedCall;
 import dev.pharos.client.internal.failover.ResponseTimer;
+import dev.pharos.client.metrics.ClientMeter;
+import dev.pharos.client.metrics.ClientMetrics;
+import dev.pharos.client.metrics.ClientMetrics.CallOutcome;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.error.ErrorExplanation;
@@ -80,10 +83,23 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         return answer;
     }
 
-    /** Lets the active endpoint move and abort the call, until it has ended. */
+    /** Measures the call, and lets the active endpoint move and abort it, until it has ended. */
     void track() {
+        if (channel.metrics() != ClientMetrics.NONE) {
+            long startNanos = System.nanoTime();
+            detach(answer.whenComplete((done, failure) -> recordMetrics(failure, System.nanoTime() - startNanos)));
+        }
         detach(answer.whenComplete((done, failure) -> onEnded()));
         channel.activeEndpoint().track(this);
+    }
+
+    private void recordMetrics(@Nullable Throwable failure, long nanos) {
+        CallOutcome outcome = failure == null ? CallOutcome.DONE : CallOutcome.CANCELLED;
+        if (failure instanceof CallFailedException known) {
+            outcome = known.outcome() == Outcome.NOT_APPLIED ? CallOutcome.NOT_APPLIED : CallOutcome.UNKNOWN;
+        }
+        String name = request.method().getFullMethodName();
+        channel.metrics().recordCall(name.substring(name.lastIndexOf('.') + 1), outcome, nanos);
     }
 
     private void onEnded() {
@@ -161,7 +177,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         } else if (canRetry(status, kind)) {
             mayBeApplied = mayBeApplied || kind == FailureKind.UNKNOWN_OUTCOME;
             channel.failOver(failed.target.connection(), status);
-            channel.transportMetrics().recordRetry();
+            channel.metrics().add(ClientMeter.RETRIES, 1);
             latest = null;
             long delayMillis = backoff.nextMillisWithJitter(ClusterChannel.RANDOM);
             detach(channel.eventLoop().schedule(this::startAttempt, delayMillis, TimeUnit.MILLISECONDS));
@@ -248,7 +264,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         timer.stop();
         if (request.retryPolicy() == RetryPolicy.REPEATABLE && !answer.isDone()) {
             mayBeApplied = true;
-            channel.transportMetrics().recordRetry();
+            channel.metrics().add(ClientMeter.RETRIES, 1);
             latest = null;
             startAttempt();
         } else if (leaderRequirement == LeaderRequirement.REQUIRED

@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -25,28 +26,34 @@ import org.jspecify.annotations.Nullable;
  * member that has just passed a health check, which requires a leader. So calls don't move during a leader election,
  * and they don't hang on a member that is suspended, unreachable or partitioned from the others.
  *
- * <p>Any thread may ask for a member. Fields that are neither final nor atomic belong to the scheduler's thread.
+ * <pre>
+ *   none --first connection--&gt; active --late, rejected, broken--&gt; search --first healthy member--&gt; active
+ *                                ^                                                                   |
+ *                                +----- after the failback interval, if another one is preferred ----+
+ * </pre>
+ *
+ * <p>Such a member may keep its connection open, so failures alone don't reveal it. While any call waits, the
+ * {@link ResponseTimer}s of all calls are therefore checked several times a second. An overdue response only starts an
+ * {@link EndpointSearch}, which tries the active member first: if that passes, the call gets more time. The search ends
+ * when it finds a member, or when no caller waits and no stall is suspected.
+ *
+ * <p>Any thread may ask for a member, and add or remove calls. Other state belongs to the scheduler's thread.
  */
 public final class ActiveEndpoint<M extends MemberConnection> implements AutoCloseable {
+    private static final long STALL_CHECK_MILLIS = 250;
     private static final long FAILBACK_TIMEOUT_SECONDS = 2;
 
     private static final long OUTAGE_SECONDS = 5;
     private static final long OUTAGE_REPORT_INTERVAL_SECONDS = 60;
 
-    /** A caller that waits for a member. */
-    private static final class PendingRequest<M> {
-        private final CompletableFuture<M> member = new CompletableFuture<>();
-        private final Requirement requirement;
-
-        PendingRequest(Requirement requirement) {
-            this.requirement = requirement;
-        }
-    }
+    /** A caller that waits for a member. Its future makes it differ from all others. */
+    private record PendingRequest<M>(CompletableFuture<M> member, Requirement requirement) {}
 
     private final RankedEndpoints<M> endpoints;
     private final FailoverContext context;
     private final Runnable onOutage;
-    private final StallDetector<M> detector;
+    private final Set<TrackedCall<M>> calls = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isStallCheckScheduled = new AtomicBoolean();
     private final AtomicReference<@Nullable M> activeMember = new AtomicReference<>();
 
     /** An entry is removed when its future completes or is cancelled. */
@@ -56,7 +63,10 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
     private @Nullable M lastActive;
 
     private @Nullable EndpointSearch<M> search;
+
+    /** A response from the active member is overdue, or an overdue call has no member to move to. */
     private boolean isStallSuspected;
+
     private boolean isFailbackScheduled;
 
     /** A check is scheduled, or an outage was reported recently. */
@@ -67,7 +77,6 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
         this.endpoints = endpoints;
         this.context = context;
         this.onOutage = onOutage;
-        this.detector = new StallDetector<>(context, new StallHandler());
     }
 
     /** Returns the member that calls go to; empty while one is being searched. */
@@ -90,25 +99,25 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
         if (current != null && current.isConnected()) {
             return CompletableFuture.completedFuture(current);
         }
-        PendingRequest<M> pendingRequest = new PendingRequest<>(requirement);
-        context.scheduler().execute(() -> enqueue(pendingRequest));
-        return pendingRequest.member;
+        PendingRequest<M> request = new PendingRequest<>(new CompletableFuture<>(), requirement);
+        context.scheduler().execute(() -> enqueue(request));
+        return request.member;
     }
 
-    private void enqueue(PendingRequest<M> pendingRequest) {
-        Optional<M> connected = pendingRequest.requirement == Requirement.SERVING
+    private void enqueue(PendingRequest<M> request) {
+        Optional<M> connected = request.requirement == Requirement.SERVING
                 ? Optional.empty()
                 : endpoints.members().stream()
                         .filter(MemberConnection::isConnected)
                         .findFirst();
         if (connected.isPresent()) {
-            pendingRequest.member.complete(connected.get());
+            request.member.complete(connected.get());
             return;
         }
-        pendingRequests.add(pendingRequest);
-        detach(pendingRequest.member.whenComplete(
+        pendingRequests.add(request);
+        detach(request.member.whenComplete(
                 (found, failure) -> context.scheduler().execute(() -> {
-                    pendingRequests.remove(pendingRequest);
+                    pendingRequests.remove(request);
                     endSearchIfIdle();
                 })));
         search();
@@ -124,24 +133,75 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
 
     /** Registers a call, which is then told about failovers. */
     public void track(TrackedCall<M> call) {
-        detector.track(call);
+        calls.add(call);
+        scheduleStallCheck();
     }
 
     public void untrack(TrackedCall<M> call) {
-        detector.untrack(call);
+        calls.remove(call);
     }
 
     /** Called when a call has sent a request on this connection and waits for the response. */
     public void onRequestSent(TrackedCall<M> call, Object connectionId) {
-        detector.onRequestSent(call, connectionId);
+        call.timer().start(connectionId, now());
+        scheduleStallCheck();
+    }
+
+    private long now() {
+        return context.nanoClock().getAsLong();
+    }
+
+    private void scheduleStallCheck() {
+        if (!isStallCheckScheduled.get() && isStallCheckScheduled.compareAndSet(false, true)) {
+            detach(context.scheduler().schedule(this::checkStalls, STALL_CHECK_MILLIS, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    private void checkStalls() {
+        isStallCheckScheduled.set(false);
+        M active = activeMember.get();
+        boolean isStalled = false;
+        boolean isAnyWaiting = false;
+        for (TrackedCall<M> call : calls) {
+            call.onStillOpen();
+            isAnyWaiting |= !call.timer().isStopped();
+            Object overdueConnection = call.timer().overdueOn(now());
+            if (overdueConnection == null) {
+                continue;
+            }
+            if (active == null) {
+                isStalled = true;
+            } else if (active.connectionId() == overdueConnection) {
+                // A member that answers others is only slow under load. Sending the calls again would double that load.
+                isStalled |= now() - active.lastServedAt() > ResponseTimer.DEFAULT_NANOS;
+            } else {
+                call.moveTo(active);
+            }
+        }
+        if (isAnyWaiting) {
+            scheduleStallCheck();
+        }
+        isStallSuspected = isStalled;
+        if (isStalled) {
+            search();
+        } else {
+            endSearchIfIdle();
+        }
     }
 
     private void search() {
         if (search == null) {
             // On the first connection the waiting call itself serves as the health check.
             Requirement requirement = lastActive == null ? Requirement.CONNECTED : Requirement.SERVING;
-            search =
-                    new EndpointSearch<>(endpoints.startingWith(lastActive), requirement, new SearchHandler(), context);
+            search = new EndpointSearch<>(
+                    endpoints.startingWith(lastActive),
+                    requirement,
+                    context,
+                    connected -> completeRequests(connected, Requirement.CONNECTED),
+                    found -> {
+                        search = null;
+                        activate(found);
+                    });
             search.start();
             scheduleOutageCheck();
         }
@@ -150,7 +210,7 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
     private void scheduleOutageCheck() {
         if (!isOutageCheckScheduled) {
             isOutageCheckScheduled = true;
-            Future<?> unused = context.scheduler().schedule(this::checkOutage, OUTAGE_SECONDS, TimeUnit.SECONDS);
+            detach(context.scheduler().schedule(this::checkOutage, OUTAGE_SECONDS, TimeUnit.SECONDS));
         }
     }
 
@@ -160,8 +220,8 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
             isOutageCheckScheduled = false;
         } else {
             onOutage.run();
-            Future<?> unused = context.scheduler()
-                    .schedule(() -> isOutageCheckScheduled = false, OUTAGE_REPORT_INTERVAL_SECONDS, TimeUnit.SECONDS);
+            detach(context.scheduler()
+                    .schedule(() -> isOutageCheckScheduled = false, OUTAGE_REPORT_INTERVAL_SECONDS, TimeUnit.SECONDS));
         }
     }
 
@@ -173,12 +233,11 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
         }
     }
 
-    private void completeRequests(M member, Requirement requirement) {
+    private void completeRequests(M member, Requirement met) {
         List<PendingRequest<M>> granted = pendingRequests.stream()
-                .filter(pendingRequest ->
-                        requirement == Requirement.SERVING || pendingRequest.requirement == Requirement.CONNECTED)
+                .filter(request -> met == Requirement.SERVING || request.requirement == met)
                 .toList();
-        granted.forEach(pendingRequest -> pendingRequest.member.complete(member));
+        granted.forEach(request -> request.member.complete(member));
     }
 
     private void activate(M found) {
@@ -189,8 +248,15 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
             System.getLogger(ActiveEndpoint.class.getName())
                     .log(Level.DEBUG, "failed over from {0} to {1}", previous.endpoint(), found.endpoint());
         }
-        detector.onMemberServing(found);
-        detector.onActiveEndpointChanged(found);
+        for (TrackedCall<M> call : calls) {
+            Object overdueConnection = call.timer().overdueOn(now());
+            if (overdueConnection == found.connectionId()) {
+                call.timer().extend();
+            } else if (overdueConnection != null) {
+                call.moveTo(found);
+            }
+        }
+        calls.forEach(call -> call.onActiveEndpointChanged(found));
         completeRequests(found, Requirement.SERVING);
         scheduleFailback();
     }
@@ -200,7 +266,7 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
             isFailbackScheduled = true;
             long intervalMillis = context.failbackInterval().toMillis();
             long delayMillis = intervalMillis / 2 + context.random().nextLong(intervalMillis + 1);
-            Future<?> unused = context.scheduler().schedule(this::tryFailback, delayMillis, TimeUnit.MILLISECONDS);
+            detach(context.scheduler().schedule(this::tryFailback, delayMillis, TimeUnit.MILLISECONDS));
         }
     }
 
@@ -213,19 +279,20 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
         List<M> preferred = endpoints.preferredOver(lastActive);
         M current = activeMember.get();
         if (preferred.isEmpty() && current != null) {
-            detector.onActiveEndpointChanged(current);
+            calls.forEach(call -> call.onActiveEndpointChanged(current));
         }
+        // Being reachable isn't enough to return to a member.
         EndpointSearch<M> failbackSearch =
-                new EndpointSearch<>(preferred, Requirement.SERVING, new FailbackHandler(), context);
+                new EndpointSearch<>(preferred, Requirement.SERVING, context, connected -> {}, this::activate);
         failbackSearch.start();
-        Future<?> unused = context.scheduler()
+        detach(context.scheduler()
                 .schedule(
                         () -> {
                             failbackSearch.end();
                             scheduleFailback();
                         },
                         FAILBACK_TIMEOUT_SECONDS,
-                        TimeUnit.SECONDS);
+                        TimeUnit.SECONDS));
     }
 
     public List<M> members() {
@@ -246,55 +313,13 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
     /** Closes all connections; calls in progress fail. */
     @Override
     public void close() {
-        detector.abortAll();
+        calls.forEach(TrackedCall::abort);
         context.scheduler().execute(() -> {
             pendingRequests.clear();
             isStallSuspected = false;
             endSearchIfIdle();
         });
         endpoints.members().forEach(MemberConnection::close);
-    }
-
-    private final class SearchHandler implements EndpointSearch.SearchListener<M> {
-        @Override
-        public void onConnected(M member) {
-            completeRequests(member, Requirement.CONNECTED);
-        }
-
-        @Override
-        public void onFound(M member) {
-            search = null;
-            activate(member);
-        }
-    }
-
-    private final class FailbackHandler implements EndpointSearch.SearchListener<M> {
-        @Override
-        public void onConnected(M member) {
-            // Being reachable isn't enough to return to a member.
-        }
-
-        @Override
-        public void onFound(M member) {
-            activate(member);
-        }
-    }
-
-    private final class StallHandler implements StallDetector.StallListener<M> {
-        @Override
-        public @Nullable M activeMember() {
-            return activeMember.get();
-        }
-
-        @Override
-        public void onChecked(boolean suspected) {
-            isStallSuspected = suspected;
-            if (isStallSuspected) {
-                search();
-            } else {
-                endSearchIfIdle();
-            }
-        }
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,30 +33,32 @@ final class EndpointSearch<M extends MemberConnection> {
         SERVING
     }
 
-    /** Receives the results, on the scheduler's thread. */
-    interface SearchListener<M> {
-        /** The member is reachable, whether it serves or not. */
-        void onConnected(M member);
-
-        /** The search has ended with this member. */
-        void onFound(M member);
-    }
-
     /** Time until the next candidate is tried in parallel. */
     private static final long HEAD_START_MILLIS = 250;
 
     private final List<M> candidates;
     private final Requirement requirement;
-    private final SearchListener<M> listener;
+    private final Consumer<M> onReachable;
+    private final Consumer<M> onFound;
     private final ScheduledExecutorService scheduler;
     private final RandomGenerator random;
     private final List<MemberAttempts> allAttempts = new ArrayList<>();
     private volatile boolean isEnded;
 
-    EndpointSearch(List<M> candidates, Requirement requirement, SearchListener<M> listener, FailoverContext context) {
+    /**
+     * @param onReachable gets each member that has a connection, whether it serves or not
+     * @param onFound gets the member with which the search has ended
+     */
+    EndpointSearch(
+            List<M> candidates,
+            Requirement requirement,
+            FailoverContext context,
+            Consumer<M> onReachable,
+            Consumer<M> onFound) {
         this.candidates = candidates;
         this.requirement = requirement;
-        this.listener = listener;
+        this.onReachable = onReachable;
+        this.onFound = onFound;
         this.scheduler = context.scheduler();
         this.random = context.random();
     }
@@ -75,7 +78,7 @@ final class EndpointSearch<M extends MemberConnection> {
         }
         MemberAttempts attempts = new MemberAttempts(candidates.get(index), index);
         allAttempts.add(attempts);
-        Future<?> unused = scheduler.schedule(() -> tryMember(index + 1), HEAD_START_MILLIS, TimeUnit.MILLISECONDS);
+        detach(scheduler.schedule(() -> tryMember(index + 1), HEAD_START_MILLIS, TimeUnit.MILLISECONDS));
         attempts.member.connect(attempts);
     }
 
@@ -124,7 +127,7 @@ final class EndpointSearch<M extends MemberConnection> {
             if (isEnded || isChecking) {
                 return;
             }
-            listener.onConnected(member);
+            onReachable.accept(member);
             if (requirement == Requirement.CONNECTED) {
                 succeed();
             } else if (!isEnded) {
@@ -145,7 +148,7 @@ final class EndpointSearch<M extends MemberConnection> {
         private void succeed() {
             if (!isEnded) {
                 end();
-                listener.onFound(member);
+                onFound.accept(member);
             }
         }
 
@@ -175,9 +178,8 @@ final class EndpointSearch<M extends MemberConnection> {
         }
 
         void cancelRetry() {
-            Future<?> retry = scheduledRetry;
-            if (retry != null) {
-                retry.cancel(false);
+            if (scheduledRetry != null) {
+                scheduledRetry.cancel(false);
             }
         }
     }

@@ -24,9 +24,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,11 +44,23 @@ import org.jspecify.annotations.Nullable;
  * resumes each watch after the last delivered revision, so that no event is lost or duplicated. A watch ends if its
  * next revision has been compacted by then.
  *
+ * <pre>
+ *   waiting --create request--&gt; unconfirmed --created--&gt; live --canceled, compacted, rejected--&gt; ended
+ *     ^                              |                     |
+ *     +---- stream broke: resume after the last revision --+
+ * </pre>
+ *
+ * <p>The server assigns the id of a watch, so only their order tells which create request a response belongs to. A
+ * watch that is cancelled while it is unconfirmed therefore keeps its place until its response has arrived.
+ *
  * <p>Thread-safe. The fields belong to the event loop, which also delivers the notifications.
  */
 public final class ResumingWatchStream implements AutoCloseable {
     /** The number of responses that are requested in advance. */
     private static final int PREFETCH = 16;
+
+    /** Servers limit the number of watches that are being created. */
+    private static final int MAX_UNCONFIRMED = 500;
 
     private static final long RETRY_MILLIS = 100;
     private static final int JITTER_MILLIS = 50;
@@ -63,7 +73,9 @@ public final class ResumingWatchStream implements AutoCloseable {
     private final Executor eventLoop;
     private final Metadata headers = new Metadata();
 
-    private final WatchRegistry registry = new WatchRegistry();
+    private final Set<StreamWatch> waiting = new LinkedHashSet<>();
+    private final Queue<StreamWatch> unconfirmed = new ArrayDeque<>();
+    private final Map<Long, StreamWatch> live = new HashMap<>();
     private @Nullable RequestStream<WatchRequest> stream;
 
     /** Increases with each stream, so that late responses of an old one are ignored. */
@@ -123,7 +135,8 @@ public final class ResumingWatchStream implements AutoCloseable {
     void cancel(StreamWatch watch) {
         runOnEventLoop(() -> {
             watch.end();
-            if (registry.remove(watch)) {
+            waiting.remove(watch);
+            if (live.remove(watch.id(), watch)) {
                 sendCancellation(watch.id());
             }
         });
@@ -134,7 +147,6 @@ public final class ResumingWatchStream implements AutoCloseable {
             eventLoop.execute(task);
         } catch (RejectedExecutionException clientClosed) {
             // The client is closed, and so is the stream.
-            return;
         }
     }
 
@@ -146,21 +158,18 @@ public final class ResumingWatchStream implements AutoCloseable {
 
     private void enqueue(StreamWatch watch) {
         if (!watch.isEnded()) {
-            registry.enqueue(watch);
+            waiting.add(watch);
             connect();
         }
     }
 
     private void connect() {
-        if (isClosed || !registry.hasWaiting()) {
+        if (isClosed || waiting.isEmpty()) {
             return;
         }
         if (stream == null) {
             stream = channel.open(
-                    WatchGrpc.getWatchMethod(),
-                    new WatchResponseListener(generation),
-                    LeaderRequirement.REQUIRED,
-                    headers);
+                    WatchGrpc.getWatchMethod(), new WatchResponseListener(), LeaderRequirement.REQUIRED, headers);
             withheldRequests = 0;
             requestResponses(PREFETCH);
         }
@@ -168,9 +177,12 @@ public final class ResumingWatchStream implements AutoCloseable {
     }
 
     private void sendCreateRequests() {
-        for (Optional<StreamWatch> next = registry.nextToRequest(); next.isPresent(); next = registry.nextToRequest()) {
+        while (!waiting.isEmpty() && unconfirmed.size() < MAX_UNCONFIRMED) {
+            StreamWatch watch = waiting.iterator().next();
+            waiting.remove(watch);
+            unconfirmed.add(watch);
             send(WatchRequest.newBuilder()
-                    .setCreateRequest(next.get().resumeRequest())
+                    .setCreateRequest(watch.resumeRequest())
                     .build());
         }
     }
@@ -195,12 +207,12 @@ public final class ResumingWatchStream implements AutoCloseable {
 
     private void onResponse(WatchResponse response) {
         if (response.getCreated()) {
-            registry.pollUnconfirmed().ifPresent(watch -> onCreateResponse(watch, response));
+            Optional.ofNullable(unconfirmed.poll()).ifPresent(watch -> onCreateResponse(watch, response));
             sendCreateRequests();
         } else if (response.getWatchId() == ALL_WATCHES && !response.getCanceled()) {
-            registry.live().forEach(watch -> watch.deliver(response));
+            live.values().forEach(watch -> watch.deliver(response));
         } else {
-            registry.live(response.getWatchId()).ifPresent(watch -> onResponse(watch, response));
+            Optional.ofNullable(live.get(response.getWatchId())).ifPresent(watch -> onResponse(watch, response));
         }
         if (isPaused) {
             withheldRequests++;
@@ -216,13 +228,13 @@ public final class ResumingWatchStream implements AutoCloseable {
             sendCancellation(response.getWatchId());
         } else {
             watch.onCreated(response);
-            registry.addLive(watch);
+            live.put(watch.id(), watch);
         }
     }
 
     private void onResponse(StreamWatch watch, WatchResponse response) {
         if (response.getCanceled()) {
-            registry.remove(watch);
+            live.remove(watch.id(), watch);
             watch.deliver(response);
         } else {
             watch.onResponse(response);
@@ -277,15 +289,26 @@ public final class ResumingWatchStream implements AutoCloseable {
         return generation;
     }
 
-    /** Closes the stream; all watches are requested again on the next one. */
+    /** Closes the stream; all watches are requested again on the next one, the live ones first. */
     private void reset() {
         RequestStream<WatchRequest> previous = stream;
         stream = null;
         generation++;
-        registry.resetAll();
+        List<StreamWatch> all = new ArrayList<>(live.values());
+        all.addAll(unconfirmed);
+        all.addAll(removeWaiting());
+        live.clear();
+        unconfirmed.clear();
+        all.stream().filter(watch -> !watch.isEnded()).forEach(waiting::add);
         if (previous != null) {
             previous.close();
         }
+    }
+
+    private List<StreamWatch> removeWaiting() {
+        List<StreamWatch> removed = List.copyOf(waiting);
+        waiting.clear();
+        return removed;
     }
 
     private void onStreamEnded(Optional<CallFailedException> failure) {
@@ -295,7 +318,7 @@ public final class ResumingWatchStream implements AutoCloseable {
         if (isTransient(reason) || isAboutToken(reason)) {
             retryLater(this::connect);
         } else {
-            registry.removeWaiting().forEach(watch -> watch.deliver(reason));
+            removeWaiting().forEach(watch -> watch.deliver(reason));
         }
     }
 
@@ -310,11 +333,7 @@ public final class ResumingWatchStream implements AutoCloseable {
 
     /** Passes responses to the event loop, and drops those of old streams. */
     private final class WatchResponseListener implements StreamListener<WatchResponse> {
-        private final int ownGeneration;
-
-        WatchResponseListener(int generation) {
-            this.ownGeneration = generation;
-        }
+        private final int ownGeneration = generation;
 
         @Override
         public void onMessage(WatchResponse message) {
@@ -332,81 +351,6 @@ public final class ResumingWatchStream implements AutoCloseable {
                     onStreamEnded(failure);
                 }
             });
-        }
-    }
-
-    /** The state of each watch of a stream: waiting, unconfirmed or live. Owner: that of the stream. */
-    private static final class WatchRegistry {
-        /** Servers limit the number of watches that are being created. */
-        private static final int MAX_UNCONFIRMED = 500;
-
-        private final Set<StreamWatch> waiting = new LinkedHashSet<>();
-
-        /** In the order of the requests, which is also that of the responses. */
-        private final Queue<StreamWatch> unconfirmed = new ArrayDeque<>();
-
-        private final Map<Long, StreamWatch> live = new HashMap<>();
-
-        void enqueue(StreamWatch watch) {
-            waiting.add(watch);
-        }
-
-        boolean hasWaiting() {
-            return !waiting.isEmpty();
-        }
-
-        /**
-         * Returns the next watch to request and marks it as unconfirmed. Empty if none is waiting or too many are
-         * unconfirmed.
-         */
-        Optional<StreamWatch> nextToRequest() {
-            Iterator<StreamWatch> next = waiting.iterator();
-            if (!next.hasNext() || unconfirmed.size() >= MAX_UNCONFIRMED) {
-                return Optional.empty();
-            }
-            StreamWatch watch = next.next();
-            next.remove();
-            unconfirmed.add(watch);
-            return Optional.of(watch);
-        }
-
-        /** Returns the watch that the next response to a create request belongs to. */
-        Optional<StreamWatch> pollUnconfirmed() {
-            return Optional.ofNullable(unconfirmed.poll());
-        }
-
-        void addLive(StreamWatch watch) {
-            live.put(watch.id(), watch);
-        }
-
-        Optional<StreamWatch> live(long id) {
-            return Optional.ofNullable(live.get(id));
-        }
-
-        Collection<StreamWatch> live() {
-            return live.values();
-        }
-
-        /** Removes a watch and returns whether it was live. An unconfirmed one stays until its response arrives. */
-        boolean remove(StreamWatch watch) {
-            waiting.remove(watch);
-            return live.remove(watch.id(), watch);
-        }
-
-        /** Marks all watches as waiting, the live ones first. */
-        void resetAll() {
-            List<StreamWatch> all = new ArrayList<>(live.values());
-            all.addAll(unconfirmed);
-            all.addAll(removeWaiting());
-            live.clear();
-            unconfirmed.clear();
-            all.stream().filter(watch -> !watch.isEnded()).forEach(waiting::add);
-        }
-
-        List<StreamWatch> removeWaiting() {
-            List<StreamWatch> removed = List.copyOf(waiting);
-            waiting.clear();
-            return removed;
         }
     }
 }

@@ -39,7 +39,7 @@ final class StreamingCallTest {
                 Optional.empty(),
                 Optional.of(new ConnectionOptions.Login(Optional.of("me"), () -> List.of("secret"), true)),
                 dialTimeout,
-                KeepAlive.disabled(),
+                new KeepAlive(Duration.ZERO, Duration.ZERO),
                 MessageLimits.defaults(),
                 Duration.ofMinutes(1),
                 Optional.empty(),

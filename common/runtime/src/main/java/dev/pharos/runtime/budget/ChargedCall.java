@@ -1,5 +1,6 @@
 package dev.pharos.runtime.budget;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
@@ -74,12 +75,14 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** Null for a call with one response. */
     private final @Nullable ResponseStream stream;
 
-    /** Guarded by {@code this}, like all mutable fields. */
+    @GuardedBy("this")
     private long requestBytes;
 
     /** The transport and the {@link #retain retainers}. */
+    @GuardedBy("this")
     private int references = 1;
 
+    @GuardedBy("this")
     private boolean isClosed;
 
     public ChargedCall(ServerCall<Q, A> call, Tenant tenant, Budgets budgets, Transport transport) {
@@ -228,7 +231,10 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         super.close(status, trailers);
     }
 
-    /** Counts the responses since gRPC last had nothing to send, which is all that it tells about its buffers. */
+    /**
+     * Counts the responses since gRPC last had nothing to send, which is all that it tells about its buffers. The lock
+     * of the call guards its fields.
+     */
     private final class ResponseStream {
         final Account unsent = budgets.unsent().open(memory.tenant(), transport.connection());
 
@@ -263,14 +269,10 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             }
         }
 
-        private boolean hasRoom() {
-            boolean isWritable = transport.reset() == null ? delegate().isReady() : unsentBytes < WINDOW_BYTES;
-            return !isClosed && isWritable && !unsent.isOverdrawn();
-        }
-
         boolean isReady() {
             synchronized (ChargedCall.this) {
-                boolean hasRoom = hasRoom();
+                boolean isWritable = transport.reset() == null ? delegate().isReady() : unsentBytes < WINDOW_BYTES;
+                boolean hasRoom = !isClosed && isWritable && !unsent.isOverdrawn();
                 if (!hasRoom) {
                     isAwaited = true;
                     scheduleCheck();

@@ -1,5 +1,6 @@
 package dev.pharos.runtime.budget;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.wire.internal.Tenant;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -10,7 +11,7 @@ public final class FairExecutor {
     private final Executor threads;
     private final int maxWaiting;
 
-    /** Guarded by {@code this}. */
+    @GuardedBy("this")
     private final FairQueue<Tenant, Runnable> waiting = new FairQueue<>();
 
     /**

@@ -13,16 +13,12 @@ public final class ExitException extends RuntimeException {
     private final String text;
 
     public ExitException(ExitCode code, String text) {
-        this(code.number(), text);
+        this(code.number(), text, null);
     }
 
     /** For a failure about which the program may also print a hint. */
     public ExitException(ExitCode code, String text, Throwable cause) {
         this(code.number(), text, cause);
-    }
-
-    private ExitException(int status, String text) {
-        this(status, text, null);
     }
 
     private ExitException(int status, String text, @Nullable Throwable cause) {
@@ -33,12 +29,12 @@ public final class ExitException extends RuntimeException {
 
     /** Ends the program without printing anything. */
     public static ExitException silent(int status) {
-        return new ExitException(status, "");
+        return new ExitException(status, "", null);
     }
 
     /** Passes on the exit code of a child process, with the message of Go's {@code os/exec}. */
     public static ExitException ofChildProcess(int status) {
-        return new ExitException(status, "exit status " + status);
+        return new ExitException(status, "exit status " + status, null);
     }
 
     public static ExitException error(String text) {

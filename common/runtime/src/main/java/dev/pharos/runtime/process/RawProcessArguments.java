@@ -6,7 +6,6 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -49,21 +48,15 @@ public final class RawProcessArguments {
     }
 
     private static List<String> readStrings(String file) {
-        List<String> parts = new ArrayList<>();
         try {
             String text = ByteText.of(Files.readAllBytes(Path.of(file)));
-            int from = 0;
-            int end = text.indexOf('\0');
-            while (end >= 0) {
-                parts.add(text.substring(from, end));
-                from = end + 1;
-                end = text.indexOf('\0', from);
-            }
+            // Each string ends with a zero byte, so the last part is none.
+            String[] parts = text.split("\0", -1);
+            return Arrays.asList(parts).subList(0, parts.length - 1);
         } catch (IOException elsewhere) {
             // Not Linux: fall back to what the JVM decoded.
             return List.of();
         }
-        return parts;
     }
 
     /** Converts text so that a child process gets the same bytes as argument or variable. */

@@ -50,7 +50,6 @@ public final class ShutdownSignals {
             CompletableFuture.anyOf(response, received).get();
         } catch (ExecutionException failed) {
             // The call has failed. The caller reads the failure from the future.
-            return;
         }
     }
 

@@ -23,10 +23,7 @@ public final class ByteTextDuration {
      */
     public static Duration parse(String text) {
         List<BigDecimal> terms = GoDuration.parseTerms(text, ByteText::toUnicode, GoStringLiterals::quote);
-        return toDuration(terms.stream().reduce(BigDecimal.ZERO, BigDecimal::add), text);
-    }
-
-    private static Duration toDuration(BigDecimal nanos, String text) {
+        BigDecimal nanos = terms.stream().reduce(BigDecimal.ZERO, BigDecimal::add);
         try {
             return Duration.ofNanos(nanos.setScale(0, RoundingMode.DOWN).longValueExact());
         } catch (ArithmeticException tooLarge) {

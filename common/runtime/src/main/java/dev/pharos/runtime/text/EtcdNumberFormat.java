@@ -2,6 +2,7 @@ package dev.pharos.runtime.text;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.HexFormat;
 import java.util.Locale;
 
 /** Formats numbers like etcd's tools. */
@@ -43,12 +44,6 @@ public final class EtcdNumberFormat {
 
     /** Each byte as {@code \xNN}. */
     public static String escapedBytes(String text) {
-        StringBuilder escaped = new StringBuilder(4 * text.length());
-        for (int i = 0; i < text.length(); i++) {
-            escaped.append("\\x")
-                    .append(Character.forDigit(text.charAt(i) >> 4, 16))
-                    .append(Character.forDigit(text.charAt(i) & 15, 16));
-        }
-        return escaped.toString();
+        return HexFormat.of().withPrefix("\\x").formatHex(ByteText.bytes(text));
     }
 }

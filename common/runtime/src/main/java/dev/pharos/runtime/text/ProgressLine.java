@@ -15,14 +15,12 @@ public final class ProgressLine {
 
     private final Consumer<String> terminal;
     private final LongSupplier nanoClock;
-    private final boolean isEnabled;
     private long nextUpdateAt;
     private boolean isShown;
 
-    private ProgressLine(Consumer<String> terminal, LongSupplier nanoClock, boolean isEnabled) {
+    private ProgressLine(Consumer<String> terminal, LongSupplier nanoClock) {
         this.terminal = terminal;
         this.nanoClock = nanoClock;
-        this.isEnabled = isEnabled;
         this.nextUpdateAt = nanoClock.getAsLong() + FIRST_DELAY_NANOS;
     }
 
@@ -32,17 +30,17 @@ public final class ProgressLine {
      * @param terminal writes text at once, without a buffer
      */
     public static ProgressLine on(Consumer<String> terminal, LongSupplier nanoClock) {
-        return new ProgressLine(terminal, nanoClock, true);
+        return new ProgressLine(terminal, nanoClock);
     }
 
-    /** Shows nothing, because standard error is not a terminal. */
+    /** Shows nothing, because standard error is not a terminal. Its clock never reaches the first update. */
     public static ProgressLine disabled() {
-        return new ProgressLine(text -> {}, () -> 0, false);
+        return new ProgressLine(text -> {}, () -> 0);
     }
 
     /** Replaces the text, unless the last update was a moment ago. */
     public void show(String text) {
-        if (isEnabled && nanoClock.getAsLong() - nextUpdateAt >= 0) {
+        if (nanoClock.getAsLong() - nextUpdateAt >= 0) {
             nextUpdateAt = nanoClock.getAsLong() + INTERVAL_NANOS;
             isShown = true;
             terminal.accept(ERASE_LINE + text);

@@ -12,7 +12,6 @@ import static io.grpc.Status.Code.UNAUTHENTICATED;
 import static io.grpc.Status.Code.UNAVAILABLE;
 import static io.grpc.Status.Code.UNIMPLEMENTED;
 
-import dev.pharos.wire.Internal;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Arrays;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The errors that etcd's services return. The text identifies an error: clients compare it exactly and take the code
- * from their own table. Pharos adds an {@link ErrorExplanation} to some.
+ * from their own table, and older servers send other codes for some. Pharos may add an {@link ErrorExplanation}.
  */
 public enum EtcdError {
     /** Watches don't return it: for them, an empty key means the lowest key. */
@@ -143,12 +142,6 @@ public enum EtcdError {
     private static final Map<String, EtcdError> BY_MESSAGE =
             Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(EtcdError::message, Function.identity()));
 
-    private static final Map<EtcdError, FormerCode> FORMER_CODES = Map.of(
-            PERMISSION_DENIED, new FormerCode(FAILED_PRECONDITION, "3.0"),
-            NOT_CAPABLE, new FormerCode(UNAVAILABLE, "3.5"),
-            CLUSTER_VERSION_UNAVAILABLE, new FormerCode(UNAVAILABLE, "3.5"),
-            NOT_SUPPORTED_FOR_LEARNER, new FormerCode(UNAVAILABLE, "3.5"));
-
     private final Status.Code declaredCode;
     private final String message;
     private final Mark mark;
@@ -190,16 +183,6 @@ public enum EtcdError {
         return mark == Mark.SENT_AS_UNKNOWN ? Status.Code.UNKNOWN : declaredCode;
     }
 
-    /**
-     * The code that older servers declare, if it differs.
-     *
-     * @hidden
-     */
-    @Internal
-    public Optional<FormerCode> formerCode() {
-        return Optional.ofNullable(FORMER_CODES.get(this));
-    }
-
     public String message() {
         return message;
     }
@@ -231,12 +214,4 @@ public enum EtcdError {
         SENT_AS_UNKNOWN,
         NEW_TOKEN
     }
-
-    /**
-     * The gRPC code that older servers send for an error, and the last release line that does, such as {@code 3.5}.
-     *
-     * @hidden
-     */
-    @Internal
-    public record FormerCode(Status.Code code, String lastRelease) {}
 }

@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Eviction.</b> Some memory cannot be refused, because it is in use by the time it is known, and the pool shrinks
  * when the store grows. An account may therefore name an action that frees its memory. {@link #evictDownTo} runs those
  * actions, beginning with the largest accounts of the tenants that hold the most.
+ *
+ * <p><b>State.</b> The shares form a tree: the budget, its tenants, their connections. A share exists only while it
+ * holds something, so idle tenants cost nothing. One lock covers a pool and all its budgets, because a charge must
+ * enter two trees or none. Eviction actions and reports of refusals run outside of it.
  */
 public final class FairBudget {
     private static final int RESERVE_DIVISOR = 8;

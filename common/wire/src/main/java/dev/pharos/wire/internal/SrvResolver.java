@@ -33,8 +33,6 @@ public final class SrvResolver {
     private static final String PROPERTY = "pharos.name-servers";
 
     private static final String SRV = "SRV";
-    private static final String FIRST_WAIT_MILLIS = "1000";
-    private static final String MORE_TRIES = "3";
 
     /** Valid service names. JNDI would interpret other characters. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*");
@@ -44,9 +42,9 @@ public final class SrvResolver {
     private SrvResolver(String urls) {
         environment.setProperty(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
         environment.setProperty(Context.PROVIDER_URL, urls);
-        // Each retry waits twice as long as the one before.
-        environment.setProperty("com.sun.jndi.dns.timeout.initial", FIRST_WAIT_MILLIS);
-        environment.setProperty("com.sun.jndi.dns.timeout.retries", MORE_TRIES);
+        // The first wait is in milliseconds, and each retry waits twice as long as the one before.
+        environment.setProperty("com.sun.jndi.dns.timeout.initial", "1000");
+        environment.setProperty("com.sun.jndi.dns.timeout.retries", "3");
     }
 
     /**

@@ -3,7 +3,6 @@ package dev.pharos.wire.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.wire.contract.ContractTable;
-import dev.pharos.wire.error.EtcdError.FormerCode;
 import io.grpc.Status;
 import java.util.Arrays;
 import java.util.List;
@@ -45,20 +44,6 @@ class EtcdErrorTest {
         assertThat(EtcdError.withMessage(null)).isEmpty();
         assertThat(EtcdError.in(new IllegalStateException("etcdserver: no leader")))
                 .isEmpty();
-    }
-
-    @Test
-    void codes_that_changed_are_remembered() {
-        FormerCode unavailableTo35 = new FormerCode(Status.Code.UNAVAILABLE, "3.5");
-
-        assertThat(EtcdError.PERMISSION_DENIED.formerCode())
-                .contains(new FormerCode(Status.Code.FAILED_PRECONDITION, "3.0"));
-        assertThat(EtcdError.NOT_CAPABLE.formerCode()).contains(unavailableTo35);
-        assertThat(EtcdError.CLUSTER_VERSION_UNAVAILABLE.formerCode()).contains(unavailableTo35);
-        assertThat(EtcdError.NOT_SUPPORTED_FOR_LEARNER.formerCode()).contains(unavailableTo35);
-        assertThat(Arrays.stream(EtcdError.values())
-                        .filter(error -> error.formerCode().isPresent()))
-                .hasSize(4);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.pharos.raft.simulation.mutation;
 
-import dev.pharos.raft.simulation.mutation.Mutation.Edit;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -10,7 +9,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringTokenizer;
@@ -42,20 +40,8 @@ final class Mutant {
     }
 
     private List<File> edited(Mutation mutation) throws IOException {
-        Map<String, String> texts = new LinkedHashMap<>();
-        for (Edit edit : mutation.edits()) {
-            String text = texts.containsKey(edit.file())
-                    ? texts.get(edit.file())
-                    : Files.readString(sources.resolve(edit.file()));
-            int at = text.indexOf(edit.original());
-            if (at < 0 || text.indexOf(edit.original(), at + 1) >= 0) {
-                throw new IllegalStateException(
-                        mutation + ": this must stand in " + edit.file() + " exactly once:\n" + edit.original());
-            }
-            texts.put(edit.file(), text.replace(edit.original(), edit.replacement()));
-        }
         List<File> files = new ArrayList<>();
-        for (Map.Entry<String, String> text : texts.entrySet()) {
+        for (Map.Entry<String, String> text : mutation.applyTo(sources).entrySet()) {
             Path file = work.resolve("sources").resolve(text.getKey());
             Files.createDirectories(file.getParent());
             Files.writeString(file, text.getValue());

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -18,13 +20,16 @@ record Mutation(String name, String what, long knownSeed, List<Edit> edits) {
     /** One replacement. {@code original} must occur exactly once in the file. */
     record Edit(String file, String original, String replacement) {}
 
+    static final Path SOURCES = Path.of("src/main/java/dev/pharos/raft");
+
+    private static final Path FOLDER = Path.of("src/test/resources/mutations");
     private static final String FILE = "=== ";
     private static final Pattern NEXT_FILE = Pattern.compile("\n" + FILE);
     private static final String INSTEAD = "--- instead";
     private static final String SEED = "\nseed ";
 
-    static List<Mutation> all(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    static List<Mutation> all() throws IOException {
+        try (Stream<Path> files = Files.list(FOLDER)) {
             List<Mutation> all = new ArrayList<>();
             for (Path file : files.sorted().toList()) {
                 all.add(parse(file));
@@ -50,6 +55,23 @@ record Mutation(String name, String what, long knownSeed, List<Edit> edits) {
         String name = file.getFileName().toString().replace(".txt", "");
         String[] head = text.substring(0, firstEdit).strip().split(SEED, -1);
         return new Mutation(name, head[0], head.length > 1 ? Long.parseLong(head[1]) : 1, edits);
+    }
+
+    /** Returns the text of each edited file, by its name. Throws if an edit doesn't fit the sources. */
+    Map<String, String> applyTo(Path sources) throws IOException {
+        Map<String, String> texts = new LinkedHashMap<>();
+        for (Edit edit : edits) {
+            String text = texts.containsKey(edit.file())
+                    ? texts.get(edit.file())
+                    : Files.readString(sources.resolve(edit.file()));
+            int at = text.indexOf(edit.original());
+            if (at < 0 || text.indexOf(edit.original(), at + 1) >= 0) {
+                throw new IllegalStateException(
+                        name + ": this must stand in " + edit.file() + " exactly once:\n" + edit.original());
+            }
+            texts.put(edit.file(), text.replace(edit.original(), edit.replacement()));
+        }
+        return texts;
     }
 
     @Override

@@ -18,17 +18,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("nightly")
 final class MutationTest {
     private static final int SEEDS = 2000;
-    private static final Path MUTATIONS = Path.of("src/test/resources/mutations");
-    private static final Path SOURCES = Path.of("src/main/java/dev/pharos/raft");
 
     static List<Mutation> mutations() throws IOException {
-        return Mutation.all(MUTATIONS);
+        return Mutation.all();
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mutations")
     void the_simulation_finds(Mutation mutation, @TempDir Path work) throws Exception {
-        LongFunction<String> probe = new Mutant(SOURCES, work).probe(mutation);
+        LongFunction<String> probe = new Mutant(Mutation.SOURCES, work).probe(mutation);
         for (long seed : LongStream.concat(LongStream.of(mutation.knownSeed()), LongStream.rangeClosed(1, SEEDS))
                 .distinct()
                 .toArray()) {
@@ -47,6 +45,6 @@ final class MutationTest {
     @Test
     void there_are_enough_deliberate_bugs() throws IOException {
         assertThat(mutations()).hasSizeGreaterThanOrEqualTo(12);
-        assertThat(Files.isDirectory(SOURCES)).isTrue();
+        assertThat(Files.isDirectory(Mutation.SOURCES)).isTrue();
     }
 }

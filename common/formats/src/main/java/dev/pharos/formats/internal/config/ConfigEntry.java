@@ -1,8 +1,7 @@
 package dev.pharos.formats.internal.config;
 
+import com.google.common.hash.Hashing;
 import dev.pharos.wire.value.Bytes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.SortedMap;
@@ -18,12 +17,8 @@ public record ConfigEntry(Bytes value, long revision, boolean hasLease) {
 
     /** Returns the name of a content. */
     public static String hash(Bytes value) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(value.toByteArray()), 0, HASH_BYTES);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new AssertionError(impossible);
-        }
+        return HexFormat.of()
+                .formatHex(Hashing.sha256().hashBytes(value.toByteArray()).asBytes(), 0, HASH_BYTES);
     }
 
     /** Returns the name of a key's content; empty if it has none. */

@@ -17,11 +17,9 @@ import java.security.cert.CRLException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -109,12 +107,11 @@ public final class PemFiles {
     }
 
     private static List<PemBlock> blocks(Path file) {
-        Matcher matcher = BLOCK.matcher(new String(read(file), StandardCharsets.ISO_8859_1));
-        List<PemBlock> blocks = new ArrayList<>();
-        while (matcher.find()) {
-            blocks.add(new PemBlock(matcher.group(1), matcher.group(2)));
-        }
-        return blocks;
+        String text = new String(read(file), StandardCharsets.ISO_8859_1);
+        return BLOCK.matcher(text)
+                .results()
+                .map(found -> new PemBlock(found.group(1), found.group(2)))
+                .toList();
     }
 
     /**
@@ -137,13 +134,10 @@ public final class PemFiles {
     }
 
     private static List<X509Certificate> certificates(List<PemBlock> blocks) {
-        List<X509Certificate> found = new ArrayList<>();
-        for (PemBlock block : blocks) {
-            if (block.type().equals(CERTIFICATE)) {
-                found.add(certificate(block.bytes()));
-            }
-        }
-        return found;
+        return blocks.stream()
+                .filter(block -> block.type().equals(CERTIFICATE))
+                .map(block -> certificate(block.bytes()))
+                .toList();
     }
 
     private static X509Certificate certificate(byte[] bytes) {
