@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.kvstore.cluster.ClusterIds;
 import dev.pharos.kvstore.cluster.ClusterMember;
-import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.kvstore.datadir.RestoredDataDir;
 import dev.pharos.raft.storage.LogIdentity;
 import dev.pharos.server.api.v2.V2Client;
@@ -122,7 +122,7 @@ class RestoredMemberTest {
                 assertThat(client.value("a")).isEqualTo("1");
             }
             member.stop();
-            DataDir.removeStore(member.dataDir());
+            DurableDirectories.remove(member.dataDir());
             copy(copy, member.dataDir());
 
             Thread starting = new Thread(() -> startUntilInterrupted(member), "start");
@@ -182,7 +182,7 @@ class RestoredMemberTest {
     /** Restores a member as {@code etcdutl snapshot restore} does, with the founders of the cluster. */
     private void restore(LocalCluster cluster, LocalServer member, Path backup, String token) throws IOException {
         member.stop();
-        DataDir.removeStore(member.dataDir());
+        DurableDirectories.remove(member.dataDir());
         List<ClusterMember> members = cluster.members().stream()
                 .map(each -> founder(each, token))
                 .sorted((a, b) -> Long.compareUnsigned(a.id(), b.id()))

@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.activestore;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.alarm.AlarmStore;
 import dev.pharos.kvstore.apply.AppliedStateReader;
 import dev.pharos.kvstore.apply.AppliedStateReader.LoadedState;
@@ -15,6 +17,7 @@ import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.ClusterStateStore;
 import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.kvstore.datadir.ReceivedSnapshotFiles;
 import dev.pharos.kvstore.datadir.SnapshotImport;
 import dev.pharos.kvstore.failpoint.Failpoint;
@@ -75,17 +78,16 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
 
     private final StoreLocation location;
     private final StoreCallbacks callbacks;
-    private final SnapshotInstallation installation;
     private final EventHistory history = new ActiveStoreHistory(this::store);
     private volatile OpenStore current;
 
-    /** Replaced stores; the last one may still be open. Guarded by itself. */
+    /** Replaced stores; the last one may still be open. */
+    @GuardedBy("itself")
     private final List<RetiredStore> retired = new ArrayList<>();
 
     private ActiveStore(StoreLocation location, StoreCallbacks callbacks, OpenStore opened) {
         this.location = location;
         this.callbacks = callbacks;
-        this.installation = new SnapshotInstallation(location, callbacks);
         this.current = opened;
         watchForFailure(opened);
     }
@@ -138,16 +140,47 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
     public LoadedState install(Snapshot snapshot, AppliedState present) {
         OpenStore previous = current;
         LeaseStore leases = previous.state().state().leases();
-        OpenStore installed = installation.installFrom(snapshot, present, previous);
+        SnapshotInstallListener listener = callbacks.installListener();
+        listener.started(snapshot, present.applied().index());
+        OpenStore installed = importAndOpen(snapshot, previous.state().state());
         leases.replaceContent(installed.state().state().leases());
         current = installed.withLeases(leases);
         watchForFailure(current);
-        callbacks.installListener().stepCompleted(SnapshotInstallStep.PUBLISHED);
+        listener.stepCompleted(SnapshotInstallStep.PUBLISHED);
         previous.state().writer().markReplaced();
         previous.state().state().v2().history().markReplaced();
         retire(previous);
-        installation.finish(snapshot);
+        new ReceivedSnapshotFiles(location.dir()).removeThrough(snapshot.at().index());
+        listener.stepCompleted(SnapshotInstallStep.CLEANED_UP);
+        listener.completed(snapshot);
         return current.state();
+    }
+
+    /**
+     * Returns the new store, which isn't visible yet and has a lease store of its own. If the process ends before the
+     * store is in place, the next start repeats the installation; later, it uses the new store.
+     */
+    private OpenStore importAndOpen(Snapshot snapshot, ReplicatedState previous) {
+        Failpoint.APPLY_BEFORE_OPEN_SNAPSHOT.hit();
+        Path directory = new SnapshotImport(location.dir(), location.backendOptions(), this::report)
+                .run(snapshot, OpenStore::check);
+        LeaseStore leases = previous.leases().newEmptyStore();
+        Backend backend = Backend.open(directory, location.backendOptions());
+        OpenStore installed = OpenStore.open(backend, location.storeOptions(), leases, previous.headerFactory());
+        Invariant.check(
+                installed.state().applied().equals(new AppliedState(snapshot.at(), snapshot.membership())),
+                "the new store must be at the snapshot's index and membership");
+        callbacks.installListener().stepCompleted(SnapshotInstallStep.OPENED);
+        Failpoint.APPLY_AFTER_OPEN_SNAPSHOT.hit();
+        return installed;
+    }
+
+    private void report(SnapshotImport.Step step) {
+        SnapshotInstallStep completed = switch (step) {
+            case STORE_FILLED -> SnapshotInstallStep.FILLED;
+            case STORE_IN_PLACE -> SnapshotInstallStep.IN_PLACE;
+        };
+        callbacks.installListener().stepCompleted(completed);
     }
 
     /** The readers of stores that were replaced earlier have had enough time, so these are closed now. */
@@ -155,7 +188,7 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
         synchronized (retired) {
             retired.removeIf(RetiredStore::isDeleted);
             retired.forEach(RetiredStore::closeSoon);
-            retired.add(RetiredStore.start(previous, location.readersTimeout()));
+            retired.add(new RetiredStore(previous, location.readersTimeout()).start());
         }
     }
 
@@ -191,63 +224,6 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
 
         /** The installation is complete, and all readers see the new store. */
         default void completed(Snapshot snapshot) {}
-    }
-
-    /**
-     * Opens a new store from a received snapshot. If the process ends before the store is in place, the next start
-     * repeats the installation; later, it uses the new store. Owned by the apply thread, and by the starting thread
-     * before that.
-     */
-    private static final class SnapshotInstallation {
-        private final StoreLocation location;
-        private final SnapshotInstallListener listener;
-        private final SnapshotImport snapshotImport;
-        private final ReceivedSnapshotFiles receivedFiles;
-
-        SnapshotInstallation(StoreLocation location, StoreCallbacks callbacks) {
-            this.location = location;
-            this.listener = callbacks.installListener();
-            this.snapshotImport = new SnapshotImport(location.dir(), location.backendOptions(), this::report);
-            this.receivedFiles = new ReceivedSnapshotFiles(location.dir());
-        }
-
-        private void report(SnapshotImport.Step step) {
-            listener.stepCompleted(
-                    switch (step) {
-                        case STORE_FILLED -> SnapshotInstallStep.FILLED;
-                        case STORE_IN_PLACE -> SnapshotInstallStep.IN_PLACE;
-                    });
-        }
-
-        /**
-         * Returns the new store, which isn't visible yet. It has its own lease store with the options of the previous
-         * one.
-         */
-        OpenStore installFrom(Snapshot snapshot, AppliedState present, OpenStore previous) {
-            listener.started(snapshot, present.applied().index());
-            Failpoint.APPLY_BEFORE_OPEN_SNAPSHOT.hit();
-            Path directory = snapshotImport.run(snapshot, OpenStore::check);
-            LeaseStore leases = previous.state().state().leases().newEmptyStore();
-            Backend backend = Backend.open(directory, location.backendOptions());
-            OpenStore installed = OpenStore.open(
-                    backend,
-                    location.storeOptions(),
-                    leases,
-                    previous.state().state().headerFactory());
-            Invariant.check(
-                    installed.state().applied().equals(new AppliedState(snapshot.at(), snapshot.membership())),
-                    "the new store must be at the snapshot's index and membership");
-            listener.stepCompleted(SnapshotInstallStep.OPENED);
-            Failpoint.APPLY_AFTER_OPEN_SNAPSHOT.hit();
-            return installed;
-        }
-
-        /** Call this when the new store is visible. */
-        void finish(Snapshot snapshot) {
-            receivedFiles.removeThrough(snapshot.at().index());
-            listener.stepCompleted(SnapshotInstallStep.CLEANED_UP);
-            listener.completed(snapshot);
-        }
     }
 
     /** The event history of the store that is currently active. Thread-safe. */
@@ -304,16 +280,15 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
         private final CountDownLatch closeNow = new CountDownLatch(1);
         private final Thread thread = new Thread(this::end, "retired-store");
 
-        private RetiredStore(OpenStore store, Duration timeout) {
+        RetiredStore(OpenStore store, Duration timeout) {
             this.store = store;
             this.timeout = timeout;
         }
 
-        static RetiredStore start(OpenStore store, Duration timeout) {
-            RetiredStore retired = new RetiredStore(store, timeout);
-            retired.thread.setDaemon(true);
-            retired.thread.start();
-            return retired;
+        RetiredStore start() {
+            thread.setDaemon(true);
+            thread.start();
+            return this;
         }
 
         private void end() {
@@ -325,7 +300,7 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
                 }
                 backend.close();
                 if (!backend.isInUse()) {
-                    DataDir.removeStore(backend.folder());
+                    DurableDirectories.remove(backend.folder());
                 }
             } catch (UncheckedIOException refused) {
                 LOG.log(
@@ -358,17 +333,7 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
         @Override
         public void close() {
             closeSoon();
-            boolean interrupted = false;
-            while (thread.isAlive()) {
-                try {
-                    thread.join();
-                } catch (InterruptedException interruption) {
-                    interrupted = true;
-                }
-            }
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+            Uninterruptibles.joinUninterruptibly(thread);
         }
     }
 

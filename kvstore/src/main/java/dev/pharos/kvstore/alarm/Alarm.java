@@ -5,20 +5,10 @@ import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 
 /** An alarm that one member has raised. */
 public record Alarm(long member, Kind kind) {
-    /** The reason, with the same numbers as in etcd's messages. */
+    /** The reason. */
     public enum Kind {
-        NOSPACE(1),
-        CORRUPT(2);
-
-        private final int number;
-
-        Kind(int number) {
-            this.number = number;
-        }
-
-        public int number() {
-            return number;
-        }
+        NOSPACE,
+        CORRUPT
     }
 
     public AlarmMember toMessage() {

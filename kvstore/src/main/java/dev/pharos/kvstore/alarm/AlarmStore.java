@@ -14,27 +14,27 @@ public final class AlarmStore {
     private static final int MAX = 1000;
 
     private final AlarmPersistence rows;
-    private volatile Set<Alarm> standing;
+    private volatile Set<Alarm> active;
 
     public AlarmStore(Set<Alarm> start, AlarmPersistence rows) {
-        this.standing = Set.copyOf(start);
+        this.active = Set.copyOf(start);
         this.rows = rows;
     }
 
     public Set<Alarm> active() {
-        return standing;
+        return active;
     }
 
     /** Returns the active alarms of a type as messages; those of all types for {@code NONE}. */
     public List<AlarmMember> list(AlarmType type) {
-        return standing.stream()
+        return active.stream()
                 .map(Alarm::toMessage)
                 .filter(alarm -> type == AlarmType.NONE || alarm.getAlarm() == type)
                 .toList();
     }
 
     public boolean isActive(Kind kind) {
-        for (Alarm alarm : standing) {
+        for (Alarm alarm : active) {
             if (alarm.kind() == kind) {
                 return true;
             }
@@ -49,25 +49,25 @@ public final class AlarmStore {
      *     alarms for any member id.
      */
     public void raise(Alarm alarm) {
-        if (standing.size() >= MAX && !standing.contains(alarm)) {
+        if (active.size() >= MAX && !active.contains(alarm)) {
             throw new RequestRejectedException(EtcdError.TOO_MANY_REQUESTS);
         }
-        Set<Alarm> more = new HashSet<>(standing);
+        Set<Alarm> more = new HashSet<>(active);
         if (more.add(alarm)) {
-            standing = Set.copyOf(more);
+            active = Set.copyOf(more);
             rows.save(alarm);
         }
     }
 
     /** Clears an alarm and returns whether it was active. */
     public boolean clear(Alarm alarm) {
-        Set<Alarm> fewer = new HashSet<>(standing);
-        boolean stood = fewer.remove(alarm);
-        if (stood) {
-            standing = Set.copyOf(fewer);
+        Set<Alarm> fewer = new HashSet<>(active);
+        boolean wasActive = fewer.remove(alarm);
+        if (wasActive) {
+            active = Set.copyOf(fewer);
             rows.delete(alarm);
         }
-        return stood;
+        return wasActive;
     }
 
     /** Stores the alarms. Changes become durable together with the log entry that made them. */

@@ -5,6 +5,7 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.v2store.V2Event;
 import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.EmptyResponse;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** The result of an applied command: a response with its header, or the error that rejected it. */
 public final class AppliedResult {
     private static final CompletionStage<?> NO_WORK = CompletableFuture.completedFuture(null);
+
+    static final AppliedResult EMPTY = of(EmptyResponse.getDefaultInstance());
 
     /** A message, or the event of a v2 request. */
     private final @Nullable Object response;

@@ -60,13 +60,8 @@ public final class AppliedStateReader {
     public List<StoredLease> leases() {
         List<StoredLease> leases = new ArrayList<>();
         forEach(ColumnFamily.LEASE, (key, row) -> {
-            try {
-                var stored = dev.pharos.wire.proto.leasepb.Lease.parseFrom(row);
-                leases.add(new StoredLease(stored.getID(), stored.getTTL(), stored.getRemainingTTL()));
-            } catch (InvalidProtocolBufferException damaged) {
-                throw new BackendException(
-                        "the store is damaged: a row of the column family for leases can't be parsed", damaged);
-            }
+            var stored = parse(dev.pharos.wire.proto.leasepb.Lease.parser(), row, "the column family for leases");
+            leases.add(new StoredLease(stored.getID(), stored.getTTL(), stored.getRemainingTTL()));
         });
         return leases;
     }
@@ -86,15 +81,10 @@ public final class AppliedStateReader {
     public Set<Alarm> alarms() {
         Set<Alarm> alarms = new HashSet<>();
         forEach(ColumnFamily.ALARM, (row, nothing) -> {
-            try {
-                AlarmMember stored = AlarmMember.parseFrom(row);
-                if (stored.getAlarm() == AlarmType.NOSPACE || stored.getAlarm() == AlarmType.CORRUPT) {
-                    Kind kind = stored.getAlarm() == AlarmType.CORRUPT ? Kind.CORRUPT : Kind.NOSPACE;
-                    alarms.add(new Alarm(stored.getMemberID(), kind));
-                }
-            } catch (InvalidProtocolBufferException damaged) {
-                throw new BackendException(
-                        "the store is damaged: a row of the column family for alarms can't be parsed", damaged);
+            AlarmMember stored = parse(AlarmMember.parser(), row, "the column family for alarms");
+            if (stored.getAlarm() == AlarmType.NOSPACE || stored.getAlarm() == AlarmType.CORRUPT) {
+                Kind kind = stored.getAlarm() == AlarmType.CORRUPT ? Kind.CORRUPT : Kind.NOSPACE;
+                alarms.add(new Alarm(stored.getMemberID(), kind));
             }
         });
         return alarms;
@@ -133,15 +123,16 @@ public final class AppliedStateReader {
 
     private <T> Map<String, T> byName(ColumnFamily family, Parser<T> parser) {
         Map<String, T> rows = new HashMap<>();
-        forEach(family, (name, row) -> {
-            try {
-                rows.put(new String(name, UTF_8), parser.parseFrom(row));
-            } catch (InvalidProtocolBufferException damaged) {
-                throw new BackendException(
-                        "the store is damaged: a row of " + family.storedName() + " can't be parsed", damaged);
-            }
-        });
+        forEach(family, (name, row) -> rows.put(new String(name, UTF_8), parse(parser, row, family.storedName())));
         return rows;
+    }
+
+    private static <T> T parse(Parser<T> parser, byte[] row, String family) {
+        try {
+            return parser.parseFrom(row);
+        } catch (InvalidProtocolBufferException damaged) {
+            throw new BackendException("the store is damaged: a row of " + family + " can't be parsed", damaged);
+        }
     }
 
     private void forEach(ColumnFamily family, BiConsumer<byte[], byte[]> visitor) {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.AlarmStore.AlarmPersistence;
-import dev.pharos.kvstore.apply.ReplicatedState.LeasePersistence;
 import dev.pharos.kvstore.auth.AuthStore.AuthPersistence;
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.Backend.BackendClosedException;
@@ -21,7 +20,6 @@ import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.statemachine.StateMachine.AppliedState;
 import dev.pharos.wire.proto.authpb.Role;
 import dev.pharos.wire.proto.authpb.User;
-import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
 import java.nio.ByteBuffer;
 
 /**
@@ -29,8 +27,7 @@ import java.nio.ByteBuffer;
  * rows are those of etcd's database, so backups copy them unchanged. Owned by the apply thread; all rows become durable
  * with the next batch of the store.
  */
-public final class AppliedStateWriter
-        implements AlarmPersistence, AuthPersistence, ClusterPersistence, LeasePersistence {
+public final class AppliedStateWriter implements AlarmPersistence, AuthPersistence, ClusterPersistence {
     static final byte[] APPLIED_INDEX = "consistent_index".getBytes(UTF_8);
     static final byte[] APPLIED_TERM = "term".getBytes(UTF_8);
     static final byte[] MEMBERSHIP = "membership".getBytes(UTF_8);
@@ -83,8 +80,7 @@ public final class AppliedStateWriter
         replacedBySnapshot = true;
     }
 
-    @Override
-    public void save(StoredLease lease) {
+    void save(StoredLease lease) {
         var row = dev.pharos.wire.proto.leasepb.Lease.newBuilder()
                 .setID(lease.id())
                 .setTTL(lease.ttlSeconds())
@@ -92,18 +88,16 @@ public final class AppliedStateWriter
         store.stage(ColumnFamily.LEASE, bigEndian(lease.id()), row.build().toByteArray());
     }
 
-    @Override
-    public void deleteLease(long id) {
+    void deleteLease(long id) {
         store.stageRemoval(ColumnFamily.LEASE, bigEndian(id));
     }
 
-    @Override
-    public void saveOwner(long id, String user) {
+    /** Stores the user that has asked for a lease. etcd's format has no place for it, so snapshots lack it. */
+    void saveOwner(long id, String user) {
         store.stage(ColumnFamily.META, ownerKey(id), user.getBytes(UTF_8));
     }
 
-    @Override
-    public void deleteOwner(long id) {
+    void deleteOwner(long id) {
         store.stageRemoval(ColumnFamily.META, ownerKey(id));
     }
 
@@ -116,20 +110,12 @@ public final class AppliedStateWriter
 
     @Override
     public void save(Alarm alarm) {
-        store.stage(ColumnFamily.ALARM, row(alarm), EMPTY);
+        store.stage(ColumnFamily.ALARM, alarm.toMessage().toByteArray(), EMPTY);
     }
 
     @Override
     public void delete(Alarm alarm) {
-        store.stageRemoval(ColumnFamily.ALARM, row(alarm));
-    }
-
-    private static byte[] row(Alarm alarm) {
-        return AlarmMember.newBuilder()
-                .setMemberID(alarm.member())
-                .setAlarmValue(alarm.kind().number())
-                .build()
-                .toByteArray();
+        store.stageRemoval(ColumnFamily.ALARM, alarm.toMessage().toByteArray());
     }
 
     @Override

@@ -5,16 +5,7 @@ import java.util.function.BiConsumer;
 
 /** Receives what was applied and how long it took, for metrics. Called on the apply thread; must not block. */
 public interface ApplyListener {
-    ApplyListener NONE = new ApplyListener() {
-        @Override
-        public void applied(InternalRaftRequest request, AppliedResult appliedResult, long nanos) {}
-
-        @Override
-        public void batchWritten(long nanos) {}
-
-        @Override
-        public void flushed(long nanos) {}
-    };
+    ApplyListener NONE = new ApplyListener() {};
 
     /** Returns a listener that also passes each applied command to an observer. */
     default ApplyListener andThen(BiConsumer<InternalRaftRequest, AppliedResult> observer) {
@@ -39,11 +30,11 @@ public interface ApplyListener {
     }
 
     /** A command was applied. */
-    void applied(InternalRaftRequest request, AppliedResult appliedResult, long nanos);
+    default void applied(InternalRaftRequest request, AppliedResult appliedResult, long nanos) {}
 
     /** The changes of a batch were written to the store. */
-    void batchWritten(long nanos);
+    default void batchWritten(long nanos) {}
 
     /** The applied state was flushed to disk, so that the log can be compacted. Called on the snapshot thread. */
-    void flushed(long nanos);
+    default void flushed(long nanos) {}
 }

@@ -8,7 +8,6 @@ import dev.pharos.kvstore.cluster.ClusterStateStore;
 import dev.pharos.kvstore.cluster.DowngradeTarget;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
-import dev.pharos.wire.proto.etcdserverpb.EmptyResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.membershippb.ClusterMemberAttrSetRequest;
 import dev.pharos.wire.proto.membershippb.DowngradeInfoSetRequest;
@@ -35,17 +34,17 @@ final class ClusterCommands {
                     attributes.getMemberID(),
                     attributes.getMemberAttributes().getName(),
                     attributes.getMemberAttributes().getClientUrlsList());
-            return Optional.of(AppliedResult.of(EmptyResponse.getDefaultInstance()));
+            return Optional.of(AppliedResult.EMPTY);
         }
         if (request.hasClusterVersionSet()) {
             cluster.setVersion(request.getClusterVersionSet().getVer());
-            return Optional.of(AppliedResult.of(EmptyResponse.getDefaultInstance()));
+            return Optional.of(AppliedResult.EMPTY);
         }
         if (request.hasDowngradeInfoSet()) {
             DowngradeInfoSetRequest downgrade = request.getDowngradeInfoSet();
             cluster.setDowngrade(
                     downgrade.getEnabled() ? DowngradeTarget.ofVersion(downgrade.getVer()) : DowngradeTarget.NONE);
-            return Optional.of(AppliedResult.of(EmptyResponse.getDefaultInstance()));
+            return Optional.of(AppliedResult.EMPTY);
         }
         return Optional.empty();
     }

@@ -11,7 +11,6 @@ import dev.pharos.raft.model.EntryId;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.CompactionResponse;
-import dev.pharos.wire.proto.etcdserverpb.EmptyResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
@@ -107,7 +106,7 @@ final class CommandExecutor {
                 .execute(request, command)
                 .or(() -> clusterCommands.execute(request, command))
                 .or(() -> authCommands.execute(request, command))
-                .orElseGet(() -> AppliedResult.of(EmptyResponse.getDefaultInstance()));
+                .orElse(AppliedResult.EMPTY);
     }
 
     private KvCommandExecutor executor(CommandContext command) {
@@ -117,7 +116,7 @@ final class CommandExecutor {
 
     private AppliedResult txn(TxnRequest request, CommandContext command) {
         KvCommandExecutor executor = executor(command);
-        var response = new TxnExecutor(executor).run(request);
+        var response = executor.txn(request);
         return executor.hasReadTooMuch()
                 ? AppliedResult.rejected(RequestRejectedException.responseDropped())
                 : AppliedResult.of(response.setHeader(command.header()).build());

@@ -40,10 +40,9 @@ public enum CommandKind {
         if (request.hasLeaseGrant()) {
             return LEASE_GRANT;
         }
-        return request.hasLeaseRevoke() ? LEASE_REVOKE : rare(request);
-    }
-
-    private static CommandKind rare(InternalRaftRequestOrBuilder request) {
+        if (request.hasLeaseRevoke()) {
+            return LEASE_REVOKE;
+        }
         if (request.hasCompaction()) {
             return COMPACTION;
         }

@@ -6,6 +6,7 @@ import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.WriteTxn;
+import dev.pharos.kvstore.validation.KeyRangeSet;
 import dev.pharos.kvstore.validation.RangeQueryMapper;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
@@ -14,11 +15,20 @@ import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.RequestOp;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.etcdserverpb.ResponseOp;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import java.util.Iterator;
 import java.util.Optional;
 
-/** Runs puts, deletes and ranges inside a store transaction, and attaches and detaches the keys of leases. */
+/**
+ * Runs the puts, deletes, ranges and transactions of one log entry inside a store transaction, and attaches and
+ * detaches the keys of leases.
+ */
 final class KvCommandExecutor implements RangeSource {
 
     private final WriteTxn txn;
@@ -56,12 +66,6 @@ final class KvCommandExecutor implements RangeSource {
         requireKey(request);
     }
 
-    /** Like {@link #check}, but inside a transaction etcd checks the key first. */
-    void checkInTxn(PutRequest request) {
-        requireKey(request);
-        requireLease(request);
-    }
-
     private void requireLease(PutRequest request) {
         if (request.getLease() != 0 && !leases.exists(request.getLease())) {
             throw new RequestRejectedException(EtcdError.LEASE_NOT_FOUND);
@@ -69,7 +73,7 @@ final class KvCommandExecutor implements RangeSource {
     }
 
     /** Returns whether the put keeps the current value or lease of the key. */
-    static boolean keepsValueOrLease(PutRequest request) {
+    private static boolean keepsValueOrLease(PutRequest request) {
         return request.getIgnoreValue() || request.getIgnoreLease();
     }
 
@@ -121,5 +125,68 @@ final class KvCommandExecutor implements RangeSource {
     /** Whether further ranges are left out, so that the response must not be sent. */
     boolean hasReadTooMuch() {
         return readBytes > maxReadBytes;
+    }
+
+    /** Chooses the branches, checks all their operations, then runs them. The response has no header. */
+    TxnResponse.Builder txn(TxnRequest request) {
+        TxnBranches branches = TxnBranches.choose(request, this);
+        check(request, branches, new KeyRangeSet());
+        return run(request, branches);
+    }
+
+    /** Checks everything that could reject an operation before the first one runs. */
+    private void check(TxnRequest request, TxnBranches branches, KeyRangeSet deleted) {
+        Iterator<TxnBranches> nested = branches.nested().iterator();
+        for (RequestOp operation : branches.branchOf(request)) {
+            switch (operation.getRequestCase()) {
+                case REQUEST_RANGE -> checkRevision(operation.getRequestRange());
+                case REQUEST_PUT -> check(operation.getRequestPut(), deleted);
+                case REQUEST_TXN -> check(operation.getRequestTxn(), nested.next(), deleted);
+                case REQUEST_DELETE_RANGE -> {
+                    DeleteRangeRequest delete = operation.getRequestDeleteRange();
+                    deleted.add(KeyRange.from(delete.getKey(), delete.getRangeEnd()));
+                }
+                case REQUEST_NOT_SET -> {}
+            }
+        }
+    }
+
+    /** A put can't keep the value or lease of a key that the transaction deletes before it. */
+    private void check(PutRequest put, KeyRangeSet deleted) {
+        // Inside a transaction, etcd checks the key first.
+        requireKey(put);
+        requireLease(put);
+        if (keepsValueOrLease(put) && deleted.contains(Bytes.fromByteString(put.getKey()))) {
+            throw new RequestRejectedException(EtcdError.KEY_NOT_FOUND);
+        }
+    }
+
+    private TxnResponse.Builder run(TxnRequest request, TxnBranches branches) {
+        TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(branches.succeeded());
+        Iterator<TxnBranches> nested = branches.nested().iterator();
+        for (RequestOp operation : branches.branchOf(request)) {
+            response.addResponses(run(operation, nested));
+        }
+        return response;
+    }
+
+    private ResponseOp run(RequestOp operation, Iterator<TxnBranches> nested) {
+        ResponseOp.Builder response = ResponseOp.newBuilder();
+        switch (operation.getRequestCase()) {
+            case REQUEST_RANGE -> response.setResponseRange(range(operation.getRequestRange()));
+            case REQUEST_PUT -> {
+                PutResponse.Builder put = put(operation.getRequestPut());
+                response.setResponsePut(put.setHeader(ResponseHeaderFactory.inTxn(revision())));
+            }
+            case REQUEST_DELETE_RANGE -> {
+                DeleteRangeResponse.Builder deleted = delete(operation.getRequestDeleteRange());
+                response.setResponseDeleteRange(deleted.setHeader(ResponseHeaderFactory.inTxn(revision())));
+            }
+            case REQUEST_TXN ->
+                response.setResponseTxn(
+                        run(operation.getRequestTxn(), nested.next()).setHeader(ResponseHeader.getDefaultInstance()));
+            case REQUEST_NOT_SET -> {}
+        }
+        return response.build();
     }
 }

@@ -21,7 +21,6 @@ import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.statemachine.ProposalResults;
 import dev.pharos.raft.statemachine.SnapshotImage;
 import dev.pharos.raft.statemachine.StateMachine;
-import dev.pharos.wire.proto.etcdserverpb.EmptyResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.Request;
 import java.io.IOException;
@@ -31,8 +30,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies the Raft log to the store. The changes of all entries in a batch become visible with one write, which also
- * stores the applied index. After that the callers get their results, and then the listeners get the changes.
+ * Applies the Raft log to the store, the leases, the alarms, the users and the cluster. Owned by the apply thread.
+ *
+ * <p>A command is an {@code InternalRaftRequest} or a v2 request, as in etcd's log, so that members of both products
+ * can share a cluster. Its effect depends only on the entry and the {@link ReplicatedState}. A rejected command changes
+ * nothing, and is rejected by every member.
+ *
+ * <p>The changes of all entries in a batch become visible with one write, which also stores the applied index. After
+ * that the callers get their results, and then the listeners get the changes. So a client can read what it has written,
+ * and after a crash the store says exactly which entries must be applied again. That is why the write needs no sync:
+ * the store is flushed only before the log is compacted.
  */
 public final class KvStateMachine implements StateMachine<AppliedResult> {
     /** Receives the cluster state after each change. Called on the apply thread; must not block. */
@@ -68,7 +75,8 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
 
     private static final System.Logger LOG = System.getLogger(KvStateMachine.class.getName());
 
-    private record PendingResult(long requestId, AppliedResult appliedResult) {}
+    /** A result that waits for the end of the batch. */
+    record PendingResult(long requestId, AppliedResult appliedResult) {}
 
     private final SnapshotInstaller installer;
     private final Listeners listeners;
@@ -95,14 +103,6 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
                     new CommandExecutor(state),
                     new MembershipApplier(state.cluster(), rules));
         }
-    }
-
-    /**
-     * Creates a state machine with etcd's default membership rules, for a single-member cluster that never receives
-     * snapshots.
-     */
-    public KvStateMachine(ReplicatedState state, AppliedStateWriter writer, AppliedState start, Listeners listeners) {
-        this(new LoadedState(state, writer, start), SnapshotInstaller.NONE, listeners, MembershipRules.defaults());
     }
 
     public KvStateMachine(LoadedState start, SnapshotInstaller installer, Listeners listeners, MembershipRules rules) {
@@ -189,10 +189,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
 
     private AppliedResult executeV2(Request request) {
         try {
-            return state.v2()
-                    .apply(request)
-                    .map(AppliedResult::of)
-                    .orElseGet(() -> AppliedResult.of(EmptyResponse.getDefaultInstance()));
+            return state.v2().apply(request).map(AppliedResult::of).orElse(AppliedResult.EMPTY);
         } catch (V2Exception rejected) {
             return AppliedResult.rejected(rejected);
         }
@@ -215,10 +212,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     @Override
     public void applyMembership(Entry entry, Membership membership, ProposalResults<AppliedResult> results) {
         Failpoint.BEFORE_APPLY_ONE_CONF_CHANGE.hit();
-        MembershipApplier memberships = state.memberships();
-        memberships
-                .apply(entry, membership)
-                .ifPresent(result -> answers.add(new PendingResult(result.requestId(), result.appliedResult())));
+        state.memberships().apply(entry, membership).ifPresent(answers::add);
         applied = new AppliedState(entry.id(), membership);
         batchApplied(results);
         listeners.cluster().clusterChanged(state.memberships().cluster());

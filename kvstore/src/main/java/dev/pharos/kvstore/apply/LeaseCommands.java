@@ -1,7 +1,6 @@
 package dev.pharos.kvstore.apply;
 
 import dev.pharos.kvstore.apply.CommandExecutor.CommandContext;
-import dev.pharos.kvstore.apply.ReplicatedState.LeasePersistence;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import dev.pharos.wire.internal.Tenant;
@@ -20,9 +19,9 @@ import java.util.Optional;
 /** Applies the granting, revoking and checkpointing of leases. */
 final class LeaseCommands {
     private final LeaseStore leases;
-    private final LeasePersistence persistence;
+    private final AppliedStateWriter persistence;
 
-    LeaseCommands(LeaseStore leases, LeasePersistence persistence) {
+    LeaseCommands(LeaseStore leases, AppliedStateWriter persistence) {
         this.leases = leases;
         this.persistence = persistence;
     }

@@ -9,13 +9,10 @@ import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.MembershipChange.Step;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.proto.etcdserverpb.EmptyResponse;
 import java.util.Optional;
 
 /** Applies membership changes to the cluster state that members and clients see. */
 final class MembershipApplier {
-    /** The result of a membership change, for the caller with this request id. */
-    record MembershipResult(long requestId, AppliedResult appliedResult) {}
 
     private final ClusterStateStore cluster;
     private final MembershipRules rules;
@@ -40,16 +37,15 @@ final class MembershipApplier {
      * @param membership the Raft membership after the entry
      * @return the result for the caller; empty if the entry has no request id
      */
-    Optional<MembershipResult> apply(Entry entry, Membership membership) {
+    Optional<KvStateMachine.PendingResult> apply(Entry entry, Membership membership) {
         MembershipChange change = MembershipChangeCodec.decode(entry);
         MembershipChangeContext context = MembershipChangeContext.of(change);
         Optional<EtcdError> reason = rejectionReason(change);
         if (reason.isEmpty()) {
             change.steps().forEach(step -> apply(step, context, membership));
         }
-        AppliedResult appliedResult =
-                reason.map(AppliedResult::rejected).orElse(AppliedResult.of(EmptyResponse.getDefaultInstance()));
-        return context.requestId().map(id -> new MembershipResult(id, appliedResult));
+        AppliedResult appliedResult = reason.map(AppliedResult::rejected).orElse(AppliedResult.EMPTY);
+        return context.requestId().map(id -> new KvStateMachine.PendingResult(id, appliedResult));
     }
 
     private void apply(Step step, MembershipChangeContext context, Membership membership) {

@@ -7,7 +7,6 @@ import com.google.gson.JsonParser;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.raft.model.MembershipChange;
-import dev.pharos.raft.model.Payload;
 import java.util.Optional;
 
 /**
@@ -19,8 +18,8 @@ import java.util.Optional;
 record MembershipChangeContext(Optional<ClusterMember> member, boolean isPromotion, Optional<Long> requestId) {
     private static final MembershipChangeContext EMPTY =
             new MembershipChangeContext(Optional.empty(), false, Optional.empty());
-    private static final String REQUEST_ID = "requestId";
-    private static final String PROMOTION = "isPromote";
+    static final String REQUEST_ID = "requestId";
+    static final String PROMOTION = "isPromote";
 
     static MembershipChangeContext of(MembershipChange change) {
         if (change.context().isEmpty()) {
@@ -35,24 +34,5 @@ record MembershipChangeContext(Optional<ClusterMember> member, boolean isPromoti
                         ? Optional.of(
                                 Long.parseUnsignedLong(json.get(REQUEST_ID).getAsString()))
                         : Optional.empty());
-    }
-
-    static Payload ofMember(ClusterMember member, long requestId) {
-        return payload(MemberJson.object(member), requestId);
-    }
-
-    static Payload ofPromotion(ClusterMember learner, long requestId) {
-        JsonObject json = MemberJson.object(learner);
-        json.addProperty(PROMOTION, true);
-        return payload(json, requestId);
-    }
-
-    static Payload ofRemoval(long requestId) {
-        return payload(new JsonObject(), requestId);
-    }
-
-    private static Payload payload(JsonObject json, long requestId) {
-        json.addProperty(REQUEST_ID, Long.toUnsignedString(requestId));
-        return Payload.utf8(json.toString());
     }
 }

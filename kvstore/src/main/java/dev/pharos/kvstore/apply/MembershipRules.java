@@ -15,11 +15,9 @@ import java.util.Optional;
  * @param maxLearners the maximum number of learners; must be the same on all members
  */
 public record MembershipRules(int maxLearners) {
-    private static final MembershipRules DEFAULT = new MembershipRules(1);
-
     /** Returns etcd's default: one learner. */
     public static MembershipRules defaults() {
-        return DEFAULT;
+        return new MembershipRules(1);
     }
 
     Optional<EtcdError> rejectionReason(ClusterState cluster, MembershipChange change) {
@@ -64,11 +62,7 @@ public record MembershipRules(int maxLearners) {
         return member.map(ClusterMember::peerUrls).orElse(List.of());
     }
 
-    /** Returns an error if another member than {@code own} has one of the URLs. */
     private static Optional<EtcdError> urlConflict(ClusterState cluster, long own, List<String> peerUrls) {
-        boolean isTaken = cluster.members().values().stream()
-                .filter(member -> member.id() != own)
-                .anyMatch(member -> member.peerUrls().stream().anyMatch(peerUrls::contains));
-        return isTaken ? Optional.of(EtcdError.PEER_URL_EXISTS) : Optional.empty();
+        return cluster.isPeerUrlTaken(peerUrls, own) ? Optional.of(EtcdError.PEER_URL_EXISTS) : Optional.empty();
     }
 }

@@ -21,7 +21,7 @@ public final class ReadOnlyTxn {
     public static TxnResponse run(TxnRequest txn, RangeSource state, ResponseHeader header) {
         TxnBranches path = TxnBranches.choose(txn, state);
         for (RequestOp operation : path.branchOf(txn)) {
-            RevisionCheck.check(operation.getRequestRange(), state);
+            state.checkRevision(operation.getRequestRange());
         }
         TxnResponse.Builder response =
                 TxnResponse.newBuilder().setHeader(header).setSucceeded(path.succeeded());

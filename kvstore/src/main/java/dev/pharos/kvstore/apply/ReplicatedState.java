@@ -4,7 +4,6 @@ import dev.pharos.kvstore.alarm.AlarmStore;
 import dev.pharos.kvstore.auth.AuthStore;
 import dev.pharos.kvstore.cluster.ClusterStateStore;
 import dev.pharos.kvstore.lease.LeaseStore;
-import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.v2store.V2Store;
 
@@ -12,21 +11,9 @@ import dev.pharos.kvstore.v2store.V2Store;
 public record ReplicatedState(
         MvccStore store,
         LeaseStore leases,
-        LeasePersistence persistence,
+        AppliedStateWriter persistence,
         AlarmStore alarms,
         ClusterStateStore cluster,
         AuthStore auth,
         V2Store v2,
-        ResponseHeaderFactory headerFactory) {
-    /** Stores the leases. Changes become durable together with the log entry that made them. */
-    public interface LeasePersistence {
-        void save(StoredLease lease);
-
-        void deleteLease(long id);
-
-        /** Stores the user that has asked for a lease. etcd's format has no place for it, so snapshots lack it. */
-        void saveOwner(long id, String user);
-
-        void deleteOwner(long id);
-    }
-}
+        ResponseHeaderFactory headerFactory) {}

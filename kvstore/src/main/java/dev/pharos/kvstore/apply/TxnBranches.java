@@ -11,7 +11,6 @@ import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -48,20 +47,16 @@ record TxnBranches(boolean succeeded, List<TxnBranches> nested) {
         return branch(txn, succeeded);
     }
 
-    Iterator<TxnBranches> nestedBranches() {
-        return nested.iterator();
-    }
-
     /** Returns whether all keys in the range satisfy the compare. An empty range is treated as an absent key. */
     private static boolean holds(Compare compare, RangeSource state) {
         KeyRange range = KeyRange.from(compare.getKey(), compare.getRangeEnd());
         RangeResult page = readPage(compare, range, state);
         if (page.kvs().isEmpty()) {
-            return CompareEvaluator.holdsForAbsent(compare);
+            return holdsForAbsent(compare);
         }
         while (true) {
             for (EncodedKeyValue pair : page.kvs()) {
-                if (!CompareEvaluator.holds(compare, pair)) {
+                if (!holds(compare, pair)) {
                     return false;
                 }
             }
@@ -89,35 +84,32 @@ record TxnBranches(boolean succeeded, List<TxnBranches> nested) {
         };
     }
 
-    /** Evaluates one compare of a transaction against one key. */
-    private static final class CompareEvaluator {
-        static boolean holds(Compare compare, EncodedKeyValue pair) {
-            return switch (compare.getTarget()) {
-                case VERSION -> result(compare, Long.compare(pair.version(), compare.getVersion()));
-                case CREATE -> result(compare, Long.compare(pair.createRevision(), compare.getCreateRevision()));
-                case MOD -> result(compare, Long.compare(pair.modRevision(), compare.getModRevision()));
-                case LEASE -> result(compare, Long.compare(pair.lease(), compare.getLease()));
-                case VALUE -> result(compare, pair.value().compareTo(Bytes.fromByteString(compare.getValue())));
-                case UNRECOGNIZED -> result(compare, 0);
-            };
-        }
+    private static boolean holds(Compare compare, EncodedKeyValue pair) {
+        return switch (compare.getTarget()) {
+            case VERSION -> result(compare, Long.compare(pair.version(), compare.getVersion()));
+            case CREATE -> result(compare, Long.compare(pair.createRevision(), compare.getCreateRevision()));
+            case MOD -> result(compare, Long.compare(pair.modRevision(), compare.getModRevision()));
+            case LEASE -> result(compare, Long.compare(pair.lease(), compare.getLease()));
+            case VALUE -> result(compare, pair.value().compareTo(Bytes.fromByteString(compare.getValue())));
+            case UNRECOGNIZED -> result(compare, 0);
+        };
+    }
 
-        /**
-         * An absent key has no value, so every compare of its value fails, also {@code NOT_EQUAL}. All its numbers are
-         * 0.
-         */
-        static boolean holdsForAbsent(Compare compare) {
-            return compare.getTarget() != CompareTarget.VALUE && holds(compare, EncodedKeyValue.tombstone(Bytes.EMPTY));
-        }
+    /**
+     * An absent key has no value, so every compare of its value fails, also {@code NOT_EQUAL}. All its numbers are
+     * 0.
+     */
+    private static boolean holdsForAbsent(Compare compare) {
+        return compare.getTarget() != CompareTarget.VALUE && holds(compare, EncodedKeyValue.tombstone(Bytes.EMPTY));
+    }
 
-        private static boolean result(Compare compare, int order) {
-            return switch (compare.getResult()) {
-                case EQUAL -> order == 0;
-                case GREATER -> order > 0;
-                case LESS -> order < 0;
-                case NOT_EQUAL -> order != 0;
-                case UNRECOGNIZED -> true;
-            };
-        }
+    private static boolean result(Compare compare, int order) {
+        return switch (compare.getResult()) {
+            case EQUAL -> order == 0;
+            case GREATER -> order > 0;
+            case LESS -> order < 0;
+            case NOT_EQUAL -> order != 0;
+            case UNRECOGNIZED -> true;
+        };
     }
 }

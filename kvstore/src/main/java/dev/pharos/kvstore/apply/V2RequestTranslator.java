@@ -1,21 +1,18 @@
 package dev.pharos.kvstore.apply;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.Request;
 import dev.pharos.wire.proto.membershippb.Attributes;
 import dev.pharos.wire.proto.membershippb.ClusterMemberAttrSetRequest;
 import dev.pharos.wire.proto.membershippb.ClusterVersionSetRequest;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -69,7 +66,7 @@ final class V2RequestTranslator {
             JsonObject json = JsonParser.parseString(request.getVal()).getAsJsonObject();
             Attributes.Builder attributes = Attributes.newBuilder()
                     .setName(json.has("name") ? json.get("name").getAsString() : "")
-                    .addAllClientUrls(texts(json.get("clientURLs")));
+                    .addAllClientUrls(MemberJson.texts(json.get("clientURLs")));
             return Optional.of(ClusterMemberAttrSetRequest.newBuilder()
                     .setMemberID(Long.parseUnsignedLong(path.group(1), 16))
                     .setMemberAttributes(attributes)
@@ -77,13 +74,5 @@ final class V2RequestTranslator {
         } catch (JsonParseException | IllegalStateException | UnsupportedOperationException malformed) {
             return Optional.empty();
         }
-    }
-
-    private static List<String> texts(@org.jspecify.annotations.Nullable JsonElement list) {
-        List<String> texts = new ArrayList<>();
-        if (list instanceof JsonArray array) {
-            array.forEach(each -> texts.add(each.getAsString()));
-        }
-        return texts;
     }
 }

@@ -1,10 +1,6 @@
 /**
- * The execution of log entries. {@link KvStateMachine} receives them from the Raft library in order, and applies each
- * one to the store, the leases, the alarms and the cluster, with the same result on every member.
- *
- * <p>A command is an {@code InternalRaftRequest}, as in etcd's log, so the code uses the generated messages.
- *
- * <p>Threads: the apply thread. Read-only transactions run on any thread, on a published view.
+ * The execution of log entries, with the same result on every member. {@link KvStateMachine} explains the design.
+ * Read-only transactions need no entry, and run on any thread.
  */
 @NullMarked
 package dev.pharos.kvstore.apply;

@@ -10,7 +10,6 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
@@ -32,17 +31,14 @@ public final class Backend implements RowReader, AutoCloseable {
     private final RocksDatabase database;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final ReadOptions newest = new ReadOptions();
-    private final ReadOptions persisted = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
     private final CompactRangeOptions compactionOptions = new CompactRangeOptions().setExclusiveManualCompaction(false);
     private final RocksRowReader rows;
-    private final RocksRowReader flushedRows;
 
     private Backend(Path folder, RocksOptions rocksOptions, RocksDatabase database) {
         this.folder = folder;
         this.rocksOptions = rocksOptions;
         this.database = database;
         this.rows = new RocksRowReader(database, newest);
-        this.flushedRows = new RocksRowReader(database, persisted);
     }
 
     /**
@@ -96,11 +92,6 @@ public final class Backend implements RowReader, AutoCloseable {
         return rows.get(family, key);
     }
 
-    /** Returns the value that would be found after a crash, according to the flushes so far. */
-    public byte @Nullable [] getFlushed(ColumnFamily family, byte[] key) {
-        return flushedRows.get(family, key);
-    }
-
     @Override
     public BackendCursor scan(ColumnFamily family) {
         return rows.scan(family);
@@ -147,7 +138,7 @@ public final class Backend implements RowReader, AutoCloseable {
     }
 
     public BackendSnapshot snapshot() {
-        return BackendSnapshot.of(database);
+        return new BackendSnapshot(database);
     }
 
     /** Rewrites all files without deleted rows. Takes long; reads and writes continue in the meantime. */
@@ -172,11 +163,6 @@ public final class Backend implements RowReader, AutoCloseable {
         return !database.counter().isEmpty();
     }
 
-    /** Returns the size of the row files. */
-    public long diskBytes() {
-        return property("rocksdb.total-sst-files-size");
-    }
-
     /** Returns about how much space the rows from one key up to another take, in files and in memory. */
     public long approximateBytes(ColumnFamily family, byte[] from, byte[] end) {
         database.counter().acquire();
@@ -189,32 +175,6 @@ public final class Backend implements RowReader, AutoCloseable {
                             SizeApproximationFlag.INCLUDE_FILES,
                             SizeApproximationFlag.INCLUDE_MEMTABLES);
             return sizes[0];
-        } finally {
-            database.counter().release();
-        }
-    }
-
-    /** Returns the size of the rows that aren't on disk yet. */
-    public long memtableBytes() {
-        return property("rocksdb.cur-size-all-mem-tables");
-    }
-
-    /** Returns the native memory in use: the block cache, which includes the memtables. */
-    public long memoryBytes() {
-        database.counter().acquire();
-        try {
-            return rocksOptions.cacheUsage();
-        } finally {
-            database.counter().release();
-        }
-    }
-
-    private long property(String name) {
-        database.counter().acquire();
-        try {
-            return database.rocks().getAggregatedLongProperty(name);
-        } catch (RocksDBException failed) {
-            throw new BackendException("reading " + name + " from RocksDB failed: " + failed.getMessage(), failed);
         } finally {
             database.counter().release();
         }
@@ -236,7 +196,6 @@ public final class Backend implements RowReader, AutoCloseable {
         }
         database.close();
         compactionOptions.close();
-        persisted.close();
         newest.close();
         writeOptions.close();
         rocksOptions.close();
@@ -257,11 +216,8 @@ public final class Backend implements RowReader, AutoCloseable {
         private static final long MEBIBYTE = 1 << 20;
         private static final long MIN_MEMTABLE_BYTES = MEBIBYTE;
 
-        private static final BackendOptions DEFAULT = new BackendOptions(64 * MEBIBYTE, 96 * MEBIBYTE, 2);
-
-        /** The default settings. */
         public static BackendOptions defaults() {
-            return DEFAULT;
+            return new BackendOptions(64 * MEBIBYTE, 96 * MEBIBYTE, 2);
         }
 
         /** Creates options without a limit of open files. */

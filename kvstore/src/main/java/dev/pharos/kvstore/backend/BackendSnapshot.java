@@ -16,17 +16,13 @@ public final class BackendSnapshot implements RowReader, AutoCloseable {
     private final RocksRowReader rows;
     private final Cleaner.Cleanable cleanable;
 
-    private BackendSnapshot(RocksDatabase database) {
+    BackendSnapshot(RocksDatabase database) {
+        database.counter().acquire();
         Snapshot snapshot = database.rocks().getSnapshot();
         // Reading a whole column family would evict blocks from the cache that others need.
         ReadOptions options = new ReadOptions().setSnapshot(snapshot).setFillCache(false);
         this.rows = new RocksRowReader(database, options);
         this.cleanable = CLEANER.register(this, () -> release(database, snapshot, options));
-    }
-
-    static BackendSnapshot of(RocksDatabase database) {
-        database.counter().acquire();
-        return new BackendSnapshot(database);
     }
 
     private static void release(RocksDatabase database, Snapshot snapshot, ReadOptions options) {

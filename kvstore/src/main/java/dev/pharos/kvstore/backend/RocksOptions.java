@@ -58,10 +58,6 @@ final class RocksOptions implements AutoCloseable {
         return small;
     }
 
-    long cacheUsage() {
-        return cache.getUsage();
-    }
-
     private DBOptions databaseOptions(BackendOptions options) {
         return new DBOptions()
                 .setCreateIfMissing(true)

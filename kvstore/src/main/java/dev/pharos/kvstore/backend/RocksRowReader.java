@@ -5,7 +5,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Slice;
 
-/** Reads rows with fixed options: the current rows, a snapshot, or only rows on disk. Thread-safe. */
+/** Reads rows with fixed options: the current rows, or those of a snapshot. Thread-safe. */
 final class RocksRowReader implements RowReader {
     private final RocksDatabase database;
     private final ReadOptions options;

@@ -35,7 +35,7 @@ public final class RowBatch {
     private int count;
 
     /** If set, it contains all changes, including those that were on the heap before. */
-    private @Nullable NativeWriteBatch nativeBatch;
+    private @Nullable WriteBatch nativeBatch;
 
     RowBatch(RocksDatabase database) {
         this.database = database;
@@ -48,9 +48,8 @@ public final class RowBatch {
 
     /** The value is the concatenation of head and tail. */
     public void put(ColumnFamily family, byte[] key, byte[] head, Bytes tail) {
-        NativeWriteBatch large = nativeBatchFor(key.length + head.length + tail.length());
-        if (large != null) {
-            large.put(family, key, head, tail);
+        if (!hasRoomOnHeap(key.length + head.length + tail.length())) {
+            addNatively(large -> large.put(database.handle(family), key, concat(head, tail)));
             return;
         }
         start(PUT, family, key.length, head.length + tail.length());
@@ -60,9 +59,8 @@ public final class RowBatch {
 
     /** The value is the concatenation of head and tail. */
     public void put(ColumnFamily family, Bytes key, byte[] head, Bytes tail) {
-        NativeWriteBatch large = nativeBatchFor(key.length() + head.length + tail.length());
-        if (large != null) {
-            large.put(family, key.toByteArray(), head, tail);
+        if (!hasRoomOnHeap(key.length() + head.length + tail.length())) {
+            addNatively(large -> large.put(database.handle(family), key.toByteArray(), concat(head, tail)));
             return;
         }
         start(PUT, family, key.length(), head.length + tail.length());
@@ -71,9 +69,8 @@ public final class RowBatch {
     }
 
     public void delete(ColumnFamily family, byte[] key) {
-        NativeWriteBatch large = nativeBatchFor(key.length);
-        if (large != null) {
-            large.delete(family, key);
+        if (!hasRoomOnHeap(key.length)) {
+            addNatively(large -> large.delete(database.handle(family), key));
             return;
         }
         start(DELETE, family, key.length, 0);
@@ -82,9 +79,8 @@ public final class RowBatch {
 
     /** Deletes the rows from one key up to another, however many they are. */
     public void deleteRange(ColumnFamily family, byte[] from, byte[] end) {
-        NativeWriteBatch large = nativeBatchFor(from.length + end.length);
-        if (large != null) {
-            large.deleteRange(family, from, end);
+        if (!hasRoomOnHeap(from.length + end.length)) {
+            addNatively(large -> large.deleteRange(database.handle(family), from, end));
             return;
         }
         start(DELETE_RANGE, family, from.length, end.length);
@@ -101,7 +97,7 @@ public final class RowBatch {
     }
 
     public long byteCount() {
-        return nativeBatch == null ? length : nativeBatch.byteCount();
+        return nativeBatch == null ? length : nativeBatch.getDataSize();
     }
 
     public void clear() {
@@ -118,7 +114,7 @@ public final class RowBatch {
 
     void write(Writing writing) throws RocksDBException {
         if (nativeBatch != null) {
-            nativeBatch.write(writing);
+            writing.write(nativeBatch);
             return;
         }
         try (WriteBatch batch = new WriteBatch(toRocks())) {
@@ -126,20 +122,34 @@ public final class RowBatch {
         }
     }
 
-    /** Writes a batch; doesn't use it after returning. */
+    /** Writes or extends a batch; doesn't use it after returning. */
     @FunctionalInterface
     interface Writing {
         void write(WriteBatch batch) throws RocksDBException;
     }
 
-    /** Returns the native batch, or null while there is room on the heap. */
-    private @Nullable NativeWriteBatch nativeBatchFor(int more) {
-        if (nativeBatch == null && (long) length + more > MAX_BYTES_ON_HEAP) {
-            nativeBatch = new NativeWriteBatch(database, toRocks());
+    private boolean hasRoomOnHeap(int more) {
+        return nativeBatch == null && (long) length + more <= MAX_BYTES_ON_HEAP;
+    }
+
+    /** Adds a change to the native batch, which takes over the changes on the heap when it is created. */
+    private void addNatively(Writing change) {
+        if (nativeBatch == null) {
+            nativeBatch = new WriteBatch(toRocks());
             bytes = new byte[1 << 13];
             length = HEADER_BYTES;
         }
-        return nativeBatch;
+        try {
+            change.write(nativeBatch);
+        } catch (RocksDBException failed) {
+            throw new BackendException("adding to a write batch failed: " + failed.getMessage(), failed);
+        }
+    }
+
+    static byte[] concat(byte[] head, Bytes tail) {
+        byte[] value = Arrays.copyOf(head, head.length + tail.length());
+        tail.copyTo(value, head.length);
+        return value;
     }
 
     private byte[] toRocks() {
@@ -188,66 +198,6 @@ public final class RowBatch {
         if (needed > bytes.length) {
             long doubled = Math.max(needed, 2L * bytes.length);
             bytes = Arrays.copyOf(bytes, Math.toIntExact(Math.min(doubled, Math.max(needed, Integer.MAX_VALUE - 8))));
-        }
-    }
-
-    /** A write batch in native memory. Each change is a separate native call. */
-    private static final class NativeWriteBatch implements AutoCloseable {
-        private final RocksDatabase database;
-        private final WriteBatch batch;
-
-        /** @param encoded the existing changes in RocksDB's encoding */
-        NativeWriteBatch(RocksDatabase database, byte[] encoded) {
-            this.database = database;
-            this.batch = new WriteBatch(encoded);
-        }
-
-        /** The value is the concatenation of head and tail. */
-        void put(ColumnFamily family, byte[] key, byte[] head, Bytes tail) {
-            byte[] value = Arrays.copyOf(head, head.length + tail.length());
-            tail.copyTo(value, head.length);
-            try {
-                batch.put(database.handle(family), key, value);
-            } catch (RocksDBException failed) {
-                throw failure(failed);
-            }
-        }
-
-        void delete(ColumnFamily family, byte[] key) {
-            try {
-                batch.delete(database.handle(family), key);
-            } catch (RocksDBException failed) {
-                throw failure(failed);
-            }
-        }
-
-        void deleteRange(ColumnFamily family, byte[] from, byte[] end) {
-            try {
-                batch.deleteRange(database.handle(family), from, end);
-            } catch (RocksDBException failed) {
-                throw failure(failed);
-            }
-        }
-
-        private static BackendException failure(RocksDBException failed) {
-            return new BackendException("adding to a write batch failed: " + failed.getMessage(), failed);
-        }
-
-        int count() {
-            return batch.count();
-        }
-
-        long byteCount() {
-            return batch.getDataSize();
-        }
-
-        void write(RowBatch.Writing writing) throws RocksDBException {
-            writing.write(batch);
-        }
-
-        @Override
-        public void close() {
-            batch.close();
         }
     }
 }

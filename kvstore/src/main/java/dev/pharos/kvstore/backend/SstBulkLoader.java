@@ -3,7 +3,6 @@ package dev.pharos.kvstore.backend;
 import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.IngestExternalFileOptions;
@@ -42,8 +41,7 @@ public final class SstBulkLoader implements AutoCloseable {
 
     /** Adds a row; the key must be greater than the previous one. The value is the concatenation of head and tail. */
     public void put(byte[] key, byte[] head, Bytes tail) {
-        byte[] value = Arrays.copyOf(head, head.length + tail.length());
-        tail.copyTo(value, head.length);
+        byte[] value = RowBatch.concat(head, tail);
         try {
             if (bytes == 0) {
                 files.add(folder.resolve(family.storedName() + "-" + files.size() + ".new")

@@ -79,7 +79,7 @@ public final class Backup implements AutoCloseable {
     /** Returns all buckets of etcd, including empty ones, because etcd expects them to exist. */
     private static List<BucketRows> buckets(BackendSnapshot rows) {
         return List.of(
-                new KeyBucket(rows),
+                new FamilyBucket("key", rows, ColumnFamily.HISTORY),
                 MetaBucket.of(rows),
                 new FamilyBucket("lease", rows, ColumnFamily.LEASE),
                 new FamilyBucket("alarm", rows, ColumnFamily.ALARM),
@@ -147,96 +147,71 @@ public final class Backup implements AutoCloseable {
         rows.close();
     }
 
-    /** A column family with the same rows as etcd's bucket. */
+    /** A column family as etcd's bucket. All but the history have the same rows. */
     private record FamilyBucket(String name, RowReader source, ColumnFamily family) implements BucketRows {
         @Override
         public BucketCursor rows() {
-            return new FamilyCursor(source.scan(family));
+            BackendCursor rows = source.scan(family);
+            return family == ColumnFamily.HISTORY ? new HistoryCursor(rows) : new FamilyCursor(rows);
+        }
+    }
+
+    private static class FamilyCursor implements BucketCursor {
+        final BackendCursor rows;
+        final byte[] head = new byte[RecordHeader.BYTES];
+
+        FamilyCursor(BackendCursor rows) {
+            this.rows = rows;
         }
 
-        private record FamilyCursor(dev.pharos.kvstore.backend.BackendCursor rows) implements BucketCursor {
-            private static final byte[] NOTHING = {};
+        @Override
+        public boolean next() {
+            return rows.next();
+        }
 
-            @Override
-            public boolean next() {
-                return rows.next();
-            }
+        @Override
+        public byte[] key() {
+            return rows.key();
+        }
 
-            @Override
-            public byte[] key() {
-                return rows.key();
-            }
+        @Override
+        public byte[] value() {
+            return rows.value();
+        }
 
-            @Override
-            public byte[] value() {
-                return rows.value();
-            }
+        @Override
+        public int valueBytes() {
+            return rows.copyValueStart(head);
+        }
 
-            @Override
-            public int valueBytes() {
-                return rows.copyValueStart(NOTHING);
-            }
-
-            @Override
-            public void close() {
-                rows.close();
-            }
+        @Override
+        public void close() {
+            rows.close();
         }
     }
 
     /** The history as etcd's bucket {@code key}. Both are sorted by revision and sub-revision. */
-    private static final class KeyBucket implements BucketRows {
-        private final RowReader rowReader;
+    private static final class HistoryCursor extends FamilyCursor {
+        HistoryCursor(BackendCursor rows) {
+            super(rows);
+        }
 
-        KeyBucket(RowReader rowReader) {
-            this.rowReader = rowReader;
+        /** The header of the value shows whether it is a deletion. */
+        @Override
+        public byte[] key() {
+            rows.copyValueStart(head);
+            HistoryRow row = HistoryRow.parse(rows.key(), head);
+            return KeyBucketRow.key(row.kind(), row.revision()).toByteArray();
         }
 
         @Override
-        public String name() {
-            return "key";
+        public byte[] value() {
+            return HistoryRow.parse(rows.key(), rows.value()).pair().toByteArray();
         }
 
         @Override
-        public BucketCursor rows() {
-            return new HistoryCursor(rowReader.scan(ColumnFamily.HISTORY));
-        }
-
-        private static final class HistoryCursor implements BucketCursor {
-            private final dev.pharos.kvstore.backend.BackendCursor history;
-            private final byte[] head = new byte[RecordHeader.BYTES];
-
-            HistoryCursor(dev.pharos.kvstore.backend.BackendCursor history) {
-                this.history = history;
-            }
-
-            @Override
-            public boolean next() {
-                return history.next();
-            }
-
-            /** The header of the value shows whether it is a deletion. */
-            @Override
-            public byte[] key() {
-                history.copyValueStart(head);
-                HistoryRow row = HistoryRow.parse(history.key(), head);
-                return KeyBucketRow.key(row.kind(), row.revision()).toByteArray();
-            }
-
-            @Override
-            public byte[] value() {
-                return HistoryRow.parse(history.key(), history.value()).pair().toByteArray();
-            }
-
-            @Override
-            public int valueBytes() {
-                return history.copyValueStart(head) - RecordHeader.BYTES;
-            }
-
-            @Override
-            public void close() {
-                history.close();
-            }
+        public int valueBytes() {
+            return super.valueBytes() - RecordHeader.BYTES;
         }
     }
 

@@ -74,9 +74,9 @@ public final class BoltDatabase implements AutoCloseable {
 
     private static Map<String, StoredBucket> readRootBucket(
             FileChannel channel, BufferedFileReader file, MetaPage meta) {
-        BucketTree tree = BucketTree.at(file, meta, Page.numbered(file, meta, meta.rootPage()));
+        Page root = Page.numbered(file, meta, meta.rootPage());
         Map<String, StoredBucket> buckets = new LinkedHashMap<>();
-        try (TreeCursor entries = new TreeCursor(tree, ElementKind.BUCKET)) {
+        try (TreeCursor entries = TreeCursor.open(file, meta, root, ElementKind.BUCKET)) {
             while (entries.next()) {
                 if (buckets.size() == PageFormat.MAX_BUCKETS) {
                     throw new BoltDatabaseException(
@@ -129,14 +129,7 @@ public final class BoltDatabase implements AutoCloseable {
     }
 
     /** Finds the current meta page: the one with a valid checksum and the higher transaction id. */
-    private static final class MetaPageReader {
-        private final BufferedFileReader file;
-        private final long size;
-
-        MetaPageReader(BufferedFileReader file, long size) {
-            this.file = file;
-            this.size = size;
-        }
+    private record MetaPageReader(BufferedFileReader file, long size) {
 
         MetaPage newest() {
             Optional<MetaPage> first = at(0);

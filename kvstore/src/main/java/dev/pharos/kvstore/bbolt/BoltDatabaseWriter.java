@@ -12,12 +12,26 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a bbolt database file in two passes over the rows: the first one computes the layout, the second one writes
  * the file. In between, it keeps one key per page in memory, and the rows of buckets that are smaller than a quarter of
- * a page.
+ * a page. So all page numbers are known before the first byte, and the file can be written directly to a socket.
+ *
+ * <pre>
+ *  page 0   page 1   page 2     pages 3 ...
+ * +------+ +------+ +--------+ +--------------------------+ +--------------------+ +-----------+
+ * | meta | | meta | | free-  | | leaves of a bucket, then | | ... of the next,   | | root      |
+ * |      | |      | | list   | | its branches, root last  | | if it needs pages  | | bucket    |
+ * +------+ +------+ +--------+ +--------------------------+ +--------------------+ +-----------+
+ *   location of the root bucket  rows, sorted by key                                name -> root page,
+ *                                                                                   or a small bucket itself
+ *  a page:   header 16 | element 16 x count | key value key value ... | zeros
+ *            (id, kind, count, overflow pages)
+ * </pre>
  */
 public final class BoltDatabaseWriter {
     public static final int PAGE_BYTES = 4096;
@@ -53,46 +67,27 @@ public final class BoltDatabaseWriter {
         }
         List<BucketRows> sorted = new ArrayList<>(buckets);
         sorted.sort(Comparator.comparing(BucketRows::name));
-        Layout layout = new Layout(pageSize);
+        List<PlannedTree> trees = new ArrayList<>();
+        List<Row> entries = new ArrayList<>();
+        long nextPage = FREELIST_PAGE + 1;
         for (BucketRows bucket : sorted) {
-            layout.add(bucket);
-        }
-        return layout.finish();
-    }
-
-    /** Assigns pages to one bucket after the other, then to the root bucket. */
-    private static final class Layout {
-        private final int pageSize;
-        private final List<PlannedTree> trees = new ArrayList<>();
-        private final List<Row> entries = new ArrayList<>();
-        private long nextPage = FREELIST_PAGE + 1;
-
-        Layout(int pageSize) {
-            this.pageSize = pageSize;
-        }
-
-        void add(BucketRows bucket) {
             byte[] name = nameBytes(bucket.name());
             TreeLayout layout = TreeLayout.of(bucket, pageSize);
-            byte[] value = layout.fitsInline(pageSize)
-                    ? BucketHeader.inline(bucket, layout.leaves().shapes().get(0))
-                    : BucketHeader.paged(
-                            assignPages(bucket, ElementKind.ROW, layout).rootPage(pageSize));
-            entries.add(new Row(name, value));
+            if (layout.fitsInline(pageSize)) {
+                entries.add(new Row(
+                        name,
+                        BucketHeader.inline(bucket, layout.leaves().shapes().get(0))));
+            } else {
+                PlannedTree tree = new PlannedTree(bucket, ElementKind.ROW, layout, nextPage);
+                trees.add(tree);
+                entries.add(new Row(name, BucketHeader.paged(tree.rootPage(pageSize))));
+                nextPage += layout.pages(pageSize);
+            }
         }
-
-        private PlannedTree assignPages(BucketRows rows, ElementKind kind, TreeLayout layout) {
-            PlannedTree tree = new PlannedTree(rows, kind, layout, nextPage);
-            trees.add(tree);
-            nextPage += layout.pages(pageSize);
-            return tree;
-        }
-
-        BoltDatabaseWriter finish() {
-            RootBucket rootBucket = new RootBucket(entries);
-            assignPages(rootBucket, ElementKind.BUCKET, TreeLayout.of(rootBucket, pageSize));
-            return new BoltDatabaseWriter(pageSize, trees, nextPage);
-        }
+        RootBucket root = new RootBucket(entries);
+        TreeLayout rootLayout = TreeLayout.of(root, pageSize);
+        trees.add(new PlannedTree(root, ElementKind.BUCKET, rootLayout, nextPage));
+        return new BoltDatabaseWriter(pageSize, trees, nextPage + rootLayout.pages(pageSize));
     }
 
     private static byte[] nameBytes(String name) {
@@ -146,18 +141,39 @@ public final class BoltDatabaseWriter {
             long firstChildPage = firstPage;
             for (int i = 1; i < layout.levels().size(); i++) {
                 TreeLevel children = layout.levels().get(i - 1);
-                new BranchWriter(writer, pageSize, children, firstChildPage)
-                        .write(layout.levels().get(i));
+                writeBranches(writer, pageSize, layout.levels().get(i), children.shapes(), firstChildPage);
                 firstChildPage += children.pages(pageSize);
+            }
+        }
+
+        /** Writes a level of branch pages. In the file, it directly follows the level below it. */
+        private static void writeBranches(
+                PageWriter writer, int pageSize, TreeLevel level, List<PlannedPage> children, long firstChildPage) {
+            int nextChild = 0;
+            long nextChildPage = firstChildPage;
+            for (PlannedPage branch : level.shapes()) {
+                writer.putHeader(
+                        writer.position() / pageSize, PageFormat.BRANCH, branch.count(), branch.pages(pageSize));
+                List<PlannedPage> own = children.subList(nextChild, nextChild + branch.count());
+                nextChild += branch.count();
+                int fromElement = branch.count() * PageFormat.ELEMENT_BYTES;
+                for (PlannedPage child : own) {
+                    int keyBytes = child.firstKey().length;
+                    writer.putBranchElement(fromElement, keyBytes, nextChildPage);
+                    fromElement += keyBytes - PageFormat.ELEMENT_BYTES;
+                    nextChildPage += child.pages(pageSize);
+                }
+                own.forEach(child -> writer.putBytes(child.firstKey()));
+                writer.padPage(pageSize);
             }
         }
 
         private void writeLeaves(PageWriter writer, int pageSize) {
             long page = firstPage;
-            try (LeafRows rows = new LeafRows(source)) {
+            try (CheckedRows rows = new CheckedRows(source)) {
                 for (PlannedPage leaf : layout.leaves().shapes()) {
-                    List<Row> content = rows.next(leaf);
-                    new LeafPage(page, kind, content).writeTo(writer, leaf.pages(pageSize));
+                    List<Row> content = rows.readLeaf(leaf);
+                    writer.putLeaf(page, kind, content, leaf.pages(pageSize));
                     writer.padPage(pageSize);
                     page += leaf.pages(pageSize);
                 }
@@ -180,7 +196,7 @@ public final class BoltDatabaseWriter {
             TreeLevel top = leaves.finish();
             levels.add(top);
             while (!top.isRoot()) {
-                top = BranchLayout.over(top, pageSize);
+                top = new BranchLayout(top.shapes(), pageSize).level();
                 levels.add(top);
             }
             return new TreeLayout(levels);
@@ -199,11 +215,7 @@ public final class BoltDatabaseWriter {
         }
 
         long pages(int pageSize) {
-            long pages = 0;
-            for (TreeLevel level : levels) {
-                pages += level.pages(pageSize);
-            }
-            return pages;
+            return levels.stream().mapToLong(level -> level.pages(pageSize)).sum();
         }
     }
 
@@ -225,10 +237,10 @@ public final class BoltDatabaseWriter {
             ByteArrayOutputStream value = new ByteArrayOutputStream(PageFormat.BUCKET_BYTES + leaf.bytes());
             PageWriter writer = new PageWriter(value);
             writer.putBytes(paged(0));
-            try (LeafRows rows = new LeafRows(source)) {
-                List<Row> content = rows.next(leaf);
+            try (CheckedRows rows = new CheckedRows(source)) {
+                List<Row> content = rows.readLeaf(leaf);
                 rows.expectEnd();
-                new LeafPage(0, ElementKind.ROW, content).writeTo(writer, 1);
+                writer.putLeaf(0, ElementKind.ROW, content, 1);
             }
             writer.flush();
             return value.toByteArray();
@@ -244,31 +256,7 @@ public final class BoltDatabaseWriter {
 
         @Override
         public BucketCursor rows() {
-            return new Cursor();
-        }
-
-        private final class Cursor implements BucketCursor {
-            private int index = -1;
-
-            @Override
-            public boolean next() {
-                return ++index < entries.size();
-            }
-
-            @Override
-            public byte[] key() {
-                return entries.get(index).key();
-            }
-
-            @Override
-            public byte[] value() {
-                return entries.get(index).value();
-            }
-
-            @Override
-            public void close() {
-                index = entries.size();
-            }
+            return Row.cursorOver(entries);
         }
     }
 
@@ -276,23 +264,11 @@ public final class BoltDatabaseWriter {
      * Distributes the pages of a level to branch pages. A branch fills one page, or more if two keys need them: with a
      * single child per branch, a tree with long keys would never reach a root.
      */
-    private static final class BranchLayout {
+    private record BranchLayout(List<PlannedPage> children, int pageSize) {
         private static final int MIN_CHILDREN = 2;
 
-        private final List<PlannedPage> children;
-        private final int pageSize;
-
-        private BranchLayout(TreeLevel below, int pageSize) {
-            this.children = below.shapes();
-            this.pageSize = pageSize;
-        }
-
-        /** Returns the branches above a level, which must have at least two pages. */
-        static TreeLevel over(TreeLevel below, int pageSize) {
-            return new BranchLayout(below, pageSize).level();
-        }
-
-        private TreeLevel level() {
+        /** Returns the branches above the children, of which there must be at least two. */
+        TreeLevel level() {
             List<Integer> starts = starts();
             avoidSingleChild(starts);
             List<PlannedPage> pages = new ArrayList<>(starts.size());
@@ -345,45 +321,6 @@ public final class BoltDatabaseWriter {
 
         private static int elementBytes(PlannedPage child) {
             return PageFormat.ELEMENT_BYTES + child.firstKey().length;
-        }
-    }
-
-    /** Writes a level of branch pages. In the file, it directly follows the level below it. */
-    private static final class BranchWriter {
-        private final PageWriter writer;
-        private final int pageSize;
-        private final List<PlannedPage> children;
-        private int nextChild;
-        private long nextChildPage;
-
-        BranchWriter(PageWriter writer, int pageSize, TreeLevel below, long firstChildPage) {
-            this.writer = writer;
-            this.pageSize = pageSize;
-            this.children = below.shapes();
-            this.nextChildPage = firstChildPage;
-        }
-
-        void write(TreeLevel level) {
-            for (PlannedPage branch : level.shapes()) {
-                write(branch);
-                writer.padPage(pageSize);
-            }
-        }
-
-        private void write(PlannedPage branch) {
-            writer.putHeader(writer.position() / pageSize, PageFormat.BRANCH, branch.count(), branch.pages(pageSize));
-            List<PlannedPage> own = children.subList(nextChild, nextChild + branch.count());
-            nextChild += branch.count();
-            int fromElement = branch.count() * PageFormat.ELEMENT_BYTES;
-            for (PlannedPage child : own) {
-                int keyBytes = child.firstKey().length;
-                writer.putBranchElement(fromElement, keyBytes, nextChildPage);
-                fromElement += keyBytes - PageFormat.ELEMENT_BYTES;
-                nextChildPage += child.pages(pageSize);
-            }
-            for (PlannedPage child : own) {
-                writer.putBytes(child.firstKey());
-            }
         }
     }
 
@@ -441,19 +378,15 @@ public final class BoltDatabaseWriter {
         }
     }
 
-    /** A complete leaf page: the header, an element for each row, then the rows. */
-    private record LeafPage(long id, ElementKind kind, List<Row> rows) {
-        void writeTo(PageWriter writer, long pages) {
-            writer.putHeader(id, PageFormat.LEAF, rows.size(), pages);
-            int fromElement = rows.size() * PageFormat.ELEMENT_BYTES;
-            for (Row row : rows) {
-                writer.putLeafElement(kind, fromElement, row);
-                fromElement += row.key().length + row.value().length - PageFormat.ELEMENT_BYTES;
-            }
-            for (Row row : rows) {
-                writer.putBytes(row.key());
-                writer.putBytes(row.value());
-            }
+    /**
+     * The size of a page, kept between the two passes. {@code bytes} includes header, elements, keys and values. An
+     * empty page has an empty first key.
+     */
+    // The key is never modified, and planned pages are never compared.
+    @SuppressWarnings("ArrayRecordComponent")
+    private record PlannedPage(byte[] firstKey, int count, int bytes) {
+        long pages(int pageSize) {
+            return PageFormat.pagesFor(bytes, pageSize);
         }
     }
 
@@ -465,11 +398,7 @@ public final class BoltDatabaseWriter {
 
         /** Returns the number of file pages of the level. */
         long pages(int pageSize) {
-            long pages = 0;
-            for (PlannedPage shape : shapes) {
-                pages += shape.pages(pageSize);
-            }
-            return pages;
+            return shapes.stream().mapToLong(shape -> shape.pages(pageSize)).sum();
         }
     }
 
@@ -498,9 +427,19 @@ public final class BoltDatabaseWriter {
             buffer.putInt((int) (pages - 1));
         }
 
-        void putLeafElement(ElementKind kind, int position, Row row) {
-            ensureRoom(PageFormat.ELEMENT_BYTES).putInt(kind.flags()).putInt(position);
-            buffer.putInt(row.key().length).putInt(row.value().length);
+        /** Writes a complete leaf page: the header, an element for each row, then the rows. */
+        void putLeaf(long id, ElementKind kind, List<Row> rows, long pages) {
+            putHeader(id, PageFormat.LEAF, rows.size(), pages);
+            int fromElement = rows.size() * PageFormat.ELEMENT_BYTES;
+            for (Row row : rows) {
+                ensureRoom(PageFormat.ELEMENT_BYTES).putInt(kind.flags()).putInt(fromElement);
+                buffer.putInt(row.key().length).putInt(row.value().length);
+                fromElement += row.key().length + row.value().length - PageFormat.ELEMENT_BYTES;
+            }
+            for (Row row : rows) {
+                putBytes(row.key());
+                putBytes(row.value());
+            }
         }
 
         void putBranchElement(int position, int keyBytes, long child) {
@@ -563,28 +502,55 @@ public final class BoltDatabaseWriter {
         }
     }
 
-    /**
-     * Reads the rows of a bucket in the second pass, one leaf at a time, and checks that they haven't changed since the
-     * first pass.
-     */
-    private static final class LeafRows implements AutoCloseable {
+    /** Validates the rows of a bucket while it is being written. Throws an exception at the first invalid one. */
+    private static final class CheckedRows implements AutoCloseable {
         private final String bucket;
-        private final CheckedRows rows;
+        private final BucketCursor cursor;
+        private byte @Nullable [] key;
 
-        LeafRows(BucketRows source) {
+        CheckedRows(BucketRows source) {
             this.bucket = source.name();
-            this.rows = new CheckedRows(source);
+            this.cursor = source.rows();
         }
 
-        List<Row> next(PlannedPage leaf) {
+        boolean next() {
+            if (!cursor.next()) {
+                return false;
+            }
+            byte[] next = cursor.key();
+            if (next.length == 0 || next.length > PageFormat.MAX_KEY_BYTES) {
+                throw invalid("a key of " + next.length + " bytes");
+            }
+            if (key != null && Arrays.compareUnsigned(key, next) >= 0) {
+                throw invalid("key " + hex(next) + " is not greater than the previous key " + hex(key));
+            }
+            key = next;
+            return true;
+        }
+
+        byte[] key() {
+            if (key == null) {
+                throw new IllegalStateException("before the first row");
+            }
+            return key;
+        }
+
+        /** Returns the size of the row in a leaf, without reading the value. */
+        int sizeInLeaf() {
+            return Row.sizeInLeaf(key().length, checkValueSize(cursor.valueBytes()));
+        }
+
+        /** Reads one leaf in the second pass, and checks that its rows haven't changed since the first. */
+        List<Row> readLeaf(PlannedPage leaf) {
             List<Row> page = new ArrayList<>(leaf.count());
             long bytes = PageFormat.HEADER_BYTES;
             while (page.size() < leaf.count()) {
-                if (!rows.next()) {
+                if (!next()) {
                     throw changed("rows are missing");
                 }
-                Row row = rows.row();
-                bytes += row.sizeInLeaf();
+                byte[] value = cursor.value();
+                Row row = new Row(key(), value);
+                bytes += Row.sizeInLeaf(row.key().length, checkValueSize(value.length));
                 if (bytes > leaf.bytes()) {
                     throw changed("rows have become larger");
                 }
@@ -600,7 +566,7 @@ public final class BoltDatabaseWriter {
         }
 
         void expectEnd() {
-            if (rows.next()) {
+            if (next()) {
                 throw changed("there are new rows");
             }
         }
@@ -609,9 +575,24 @@ public final class BoltDatabaseWriter {
             return new IllegalStateException("bucket " + bucket + " changed while it was being written: " + how);
         }
 
+        private int checkValueSize(int valueBytes) {
+            if (valueBytes > PageFormat.MAX_VALUE_BYTES) {
+                throw invalid("a value of " + valueBytes + " bytes");
+            }
+            return valueBytes;
+        }
+
+        private IllegalArgumentException invalid(String reason) {
+            return new IllegalArgumentException("bucket " + bucket + ": " + reason);
+        }
+
+        private static String hex(byte[] key) {
+            return HexFormat.of().formatHex(key, 0, Math.min(key.length, 64));
+        }
+
         @Override
         public void close() {
-            rows.close();
+            cursor.close();
         }
     }
 }

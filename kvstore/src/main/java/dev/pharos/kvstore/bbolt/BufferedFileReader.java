@@ -37,8 +37,8 @@ final class BufferedFileReader {
         }
     }
 
-    BufferedFileReader(FileChannel channel, long size, int stretchBytes) {
-        int capacity = (int) Math.min(stretchBytes, size);
+    BufferedFileReader(FileChannel channel, long size, int bufferBytes) {
+        int capacity = (int) Math.min(bufferBytes, size);
         this.channel = channel;
         this.size = size;
         this.current = new Buffer(capacity);

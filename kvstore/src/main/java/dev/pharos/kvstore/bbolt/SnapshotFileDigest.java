@@ -8,7 +8,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -25,11 +24,6 @@ public final class SnapshotFileDigest {
 
     private SnapshotFileDigest() {}
 
-    /** Returns the exact size of what {@link #write} writes. */
-    static long sizeBytes(BoltDatabaseWriter database) {
-        return database.sizeBytes() + DIGEST_BYTES;
-    }
-
     /** Writes the database file, like {@link BoltDatabaseWriter#writeTo}, and the digest. */
     public static void write(BoltDatabaseWriter database, OutputStream out) {
         DigestOutputStream digestStream = new DigestOutputStream(out, sha256());
@@ -45,19 +39,6 @@ public final class SnapshotFileDigest {
     /** Returns whether the file ends with a digest, judging only by its size. */
     public static boolean hasDigest(Path file) {
         return size(file) % SECTOR_BYTES == DIGEST_BYTES;
-    }
-
-    /** Appends the digest to a database file that has none. */
-    public static void appendDigest(Path file) {
-        if (hasDigest(file)) {
-            throw new IllegalArgumentException(file + " already has a digest");
-        }
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] digest = digest(in, size(file), read -> {});
-            Files.write(file, digest, StandardOpenOption.APPEND);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /**

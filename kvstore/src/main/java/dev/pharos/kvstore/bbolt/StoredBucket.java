@@ -33,16 +33,13 @@ public final class StoredBucket implements BucketRows {
      */
     @Override
     public BucketCursor rows() {
-        return new TreeCursor(tree(SCAN_BUFFER_BYTES), ElementKind.ROW);
+        BufferedFileReader file = new BufferedFileReader(channel, meta.sizeBytes(), SCAN_BUFFER_BYTES);
+        return TreeCursor.open(file, meta, location.root(file, meta, name), ElementKind.ROW);
     }
 
     /** Returns the value of a key. Only checks the pages on the path to it. */
     Optional<byte[]> get(byte[] key) {
-        return tree(LOOKUP_BUFFER_BYTES).get(key);
-    }
-
-    private BucketTree tree(int bufferBytes) {
-        BufferedFileReader file = new BufferedFileReader(channel, meta.sizeBytes(), bufferBytes);
-        return BucketTree.at(file, meta, location.root(file, meta, name));
+        BufferedFileReader file = new BufferedFileReader(channel, meta.sizeBytes(), LOOKUP_BUFFER_BYTES);
+        return TreeCursor.get(file, meta, location.root(file, meta, name), key);
     }
 }

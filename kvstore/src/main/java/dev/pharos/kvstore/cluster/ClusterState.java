@@ -37,8 +37,11 @@ public record ClusterState(
         return Optional.ofNullable(members.get(id));
     }
 
-    public boolean hasPeerUrl(String url) {
-        return members.values().stream().anyMatch(member -> member.peerUrls().contains(url));
+    /** Returns whether another member than {@code own} has one of the peer URLs. */
+    public boolean isPeerUrlTaken(List<String> peerUrls, long own) {
+        return members.values().stream()
+                .filter(member -> member.id() != own)
+                .anyMatch(member -> member.peerUrls().stream().anyMatch(peerUrls::contains));
     }
 
     public long learners() {

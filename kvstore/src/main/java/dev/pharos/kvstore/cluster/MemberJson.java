@@ -22,7 +22,7 @@ public final class MemberJson {
     /** Returns the JSON object. Empty fields are left out, as readers expect. */
     public static JsonObject object(ClusterMember member) {
         JsonObject json = new JsonObject();
-        json.addProperty("id", toNumber(member.id()));
+        json.addProperty("id", new BigInteger(Long.toUnsignedString(member.id())));
         json.add("peerURLs", array(member.peerUrls()));
         if (member.isLearner()) {
             json.addProperty("isLearner", true);
@@ -36,11 +36,7 @@ public final class MemberJson {
         return json;
     }
 
-    private static Number toNumber(long unsigned) {
-        return new BigInteger(Long.toUnsignedString(unsigned));
-    }
-
-    private static JsonArray array(List<String> texts) {
+    public static JsonArray array(List<String> texts) {
         JsonArray array = new JsonArray();
         texts.forEach(array::add);
         return array;
@@ -68,7 +64,8 @@ public final class MemberJson {
         }
     }
 
-    private static List<String> texts(@Nullable JsonElement array) {
+    /** Returns the strings of an array; none if it is missing or something else. */
+    public static List<String> texts(@Nullable JsonElement array) {
         List<String> texts = new ArrayList<>();
         if (array != null && array.isJsonArray()) {
             array.getAsJsonArray().forEach(element -> texts.add(element.getAsString()));

@@ -4,6 +4,7 @@ import dev.pharos.wire.internal.GoStrings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
@@ -18,19 +19,13 @@ public record ServerUrl(Scheme scheme, String address) {
 
     /** The protocol of an address. */
     public enum Scheme {
-        HTTP("http"),
-        HTTPS("https"),
-        UNIX("unix"),
-        UNIXS("unixs");
-
-        private final String label;
-
-        Scheme(String label) {
-            this.label = label;
-        }
+        HTTP,
+        HTTPS,
+        UNIX,
+        UNIXS;
 
         public String label() {
-            return label;
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 

@@ -107,7 +107,7 @@ public final class UrlListComparison {
         }
         while (true) {
             try {
-                return withAddress(url, hosts.resolve(url.host()));
+                return url.withHost(hosts.resolve(url.host()).getHostAddress()).toString();
             } catch (UnknownHostException unknown) {
                 if (System.nanoTime() - deadlineNanos >= 0) {
                     throw new UrlResolutionException(
@@ -124,13 +124,6 @@ public final class UrlListComparison {
         } catch (IllegalArgumentException malformed) {
             throw new UrlResolutionException("failed to parse string to URL: \"" + text + "\"");
         }
-    }
-
-    private static String withAddress(ServerUrl url, InetAddress address) {
-        String number = address.getHostAddress();
-        String host = number.indexOf(':') < 0 ? number : "[" + number + "]";
-        return url.scheme().label() + "://" + host
-                + url.address().substring(url.address().lastIndexOf(':'));
     }
 
     /** Resolves host names. May block on DNS. */

@@ -2,14 +2,12 @@ package dev.pharos.kvstore.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.math.BigInteger;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -111,23 +109,17 @@ public final class V2MembershipJson {
     private static String attributes(ClusterMember member) {
         JsonObject json = new JsonObject();
         json.addProperty("name", member.name());
-        json.add("clientURLs", array(member.clientUrls()));
+        json.add("clientURLs", MemberJson.array(member.clientUrls()));
         return json.toString();
     }
 
     private static String raftAttributes(ClusterMember member) {
         JsonObject json = new JsonObject();
-        json.add("peerURLs", array(member.peerUrls()));
+        json.add("peerURLs", MemberJson.array(member.peerUrls()));
         if (member.isLearner()) {
             json.addProperty("isLearner", true);
         }
         return json.toString();
-    }
-
-    private static JsonArray array(List<String> texts) {
-        JsonArray array = new JsonArray();
-        texts.forEach(array::add);
-        return array;
     }
 
     private static JsonObject leaf(String path, String value) {

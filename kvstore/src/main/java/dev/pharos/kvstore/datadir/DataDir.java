@@ -47,6 +47,16 @@ public final class DataDir {
     /** The file in a draft that names the directory of the former member. */
     private static final String REPLACES = "replaces";
 
+    private static final int MAX_FOREIGN_NAMES = 5;
+
+    /**
+     * Not foreign: files of the file system and of scripts that start a server: logs, process ids, options.
+     * Generated certificates ({@code fixtures}) are written before the member, and former members are kept as
+     * {@code member.SUFFIX}.
+     */
+    private static final Pattern HARMLESS = Pattern.compile(
+            "\\..*|member\\..*|lost\\+found|fixtures|stdout|stderr|(.*\\.)?(log|out|err|pid|conf|ya?ml|json|env)");
+
     private final Path root;
     private final Path log;
 
@@ -102,11 +112,6 @@ public final class DataDir {
         return snapshots().resolve(ReceivedSnapshotFiles.nameOf(index));
     }
 
-    /** Deletes a store that was replaced and that isn't open any more. */
-    public static void removeStore(Path folder) {
-        DurableDirectories.remove(folder);
-    }
-
     public Path member() {
         return root.resolve("member");
     }
@@ -140,7 +145,30 @@ public final class DataDir {
      * @throws UnusableDataDirException if there are such files; the message names them
      */
     public void requireNoForeignContent() {
-        new ForeignFileCheck(this).requireNone();
+        List<String> names = foreignFiles();
+        if (!names.isEmpty()) {
+            String rest =
+                    names.size() > MAX_FOREIGN_NAMES ? " and " + (names.size() - MAX_FOREIGN_NAMES) + " more" : "";
+            throw new UnusableDataDirException(root + " belongs to something else, for it has "
+                    + names.stream().limit(MAX_FOREIGN_NAMES).collect(Collectors.joining(", ")) + rest
+                    + ": choose an empty or new directory as --data-dir; to use this one anyway, first create "
+                    + member());
+        }
+    }
+
+    private List<String> foreignFiles() {
+        if (!Files.isDirectory(root) || Files.exists(member())) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(root)) {
+            return files.filter(file -> !log.startsWith(file))
+                    .map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> !HARMLESS.matcher(name).matches())
+                    .sorted()
+                    .toList();
+        } catch (IOException unreadable) {
+            throw new UnusableDataDirException("the directory " + root + " can't be read: " + unreadable, unreadable);
+        }
     }
 
     /**
@@ -386,47 +414,6 @@ public final class DataDir {
         }
     }
 
-    /** Finds files of other programs in a directory where no member was ever started. Only reads. */
-    private record ForeignFileCheck(DataDir dir) {
-        private static final int MAX_NAMES = 5;
-
-        /**
-         * Files of the file system and of scripts that start a server: logs, process ids, options. Generated
-         * certificates ({@code fixtures}) are written before the member, and former members are kept as
-         * {@code member.SUFFIX}.
-         */
-        private static final Pattern HARMLESS = Pattern.compile(
-                "\\..*|member\\..*|lost\\+found|fixtures|stdout|stderr|(.*\\.)?(log|out|err|pid|conf|ya?ml|json|env)");
-
-        /** @throws UnusableDataDirException if there are such files */
-        void requireNone() {
-            List<String> names = names();
-            if (!names.isEmpty()) {
-                String rest = names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "";
-                throw new UnusableDataDirException(dir.root() + " belongs to something else, for it has "
-                        + names.stream().limit(MAX_NAMES).collect(Collectors.joining(", ")) + rest
-                        + ": choose an empty or new directory as --data-dir; to use this one anyway, first create "
-                        + dir.member());
-            }
-        }
-
-        private List<String> names() {
-            if (!Files.isDirectory(dir.root()) || Files.exists(dir.member())) {
-                return List.of();
-            }
-            try (Stream<Path> files = Files.list(dir.root())) {
-                return files.filter(file -> !dir.log().startsWith(file))
-                        .map(file -> String.valueOf(file.getFileName()))
-                        .filter(name -> !HARMLESS.matcher(name).matches())
-                        .sorted()
-                        .toList();
-            } catch (IOException unreadable) {
-                throw new UnusableDataDirException(
-                        "the directory " + dir.root() + " can't be read: " + unreadable, unreadable);
-            }
-        }
-    }
-
     /**
      * Warns if other users can enter a directory. The permissions aren't changed, because they may be intentional, and
      * the directories with the data are closed to others anyway.
@@ -447,7 +434,8 @@ public final class DataDir {
                 if (found.stream().anyMatch(OTHERS::contains)) {
                     LOG.log(
                             System.Logger.Level.WARNING,
-                            "the directory {0} has the permissions {1}; rwx------ is recommended to keep other users out",
+                            "the directory {0} has the permissions {1};"
+                                    + " rwx------ is recommended to keep other users out",
                             folder,
                             PosixFilePermissions.toString(found));
                 }

@@ -34,6 +34,11 @@ public sealed interface DataDirContent {
      * Inconsistent or damaged content.
      *
      * @param reason what is missing or wrong
+     * @param isLogMissing whether there is data but no log, perhaps because {@code --wal-dir} is missing or wrong
      */
-    record Broken(String reason) implements DataDirContent {}
+    record Broken(String reason, boolean isLogMissing) implements DataDirContent {
+        Broken(String reason) {
+            this(reason, false);
+        }
+    }
 }

@@ -79,8 +79,7 @@ final class DataDirInspector {
                 return Optional.empty();
             }
             FirstSegmentSummary log = FirstSegmentSummary.of(logDisk, segments);
-            return log.isRestored()
-                            && RestoredMembershipReader.read(dir, log, snapshots) instanceof RestoredFromBackup restored
+            return log.isRestored() && readRestored(log) instanceof RestoredFromBackup restored
                     ? Optional.of(restored)
                     : Optional.empty();
         } catch (StorageException | UncheckedIOException damage) {
@@ -90,11 +89,14 @@ final class DataDirInspector {
 
     private DataDirContent withoutLog() {
         if (hasDatabase) {
-            return new Broken(dir.database() + " is the database of an etcd member, but its log is missing in "
-                    + dir.log() + logHint() + "; restore the backup again into a new directory");
+            return new Broken(
+                    dir.database() + " is the database of an etcd member, but its log is missing in " + dir.log()
+                            + logHint() + "; restore the backup again into a new directory",
+                    true);
         }
         if (!snapshots.stored().isEmpty() || (hasStore && hasApplied())) {
-            return new Broken("the log of the member in " + dir.root() + " is missing in " + dir.log() + logHint());
+            return new Broken(
+                    "the log of the member in " + dir.root() + " is missing in " + dir.log() + logHint(), true);
         }
         return new Empty();
     }
@@ -137,7 +139,7 @@ final class DataDirInspector {
         FirstSegmentSummary log = FirstSegmentSummary.of(logDisk, segments);
         if (log.isRestored()) {
             BoltDatabase.open(dir.database()).close();
-            return RestoredMembershipReader.read(dir, log, snapshots);
+            return readRestored(log);
         }
         if (hasStore) {
             return new Broken(dir.root() + " contains both a store and the database of an etcd member, "
@@ -172,32 +174,30 @@ final class DataDirInspector {
      * Reads the members of a restored data directory from its log. The database of etcd 3.4 doesn't contain them after
      * a restore; later releases store them in both places.
      */
-    private static final class RestoredMembershipReader {
-        static DataDirContent read(DataDir dir, FirstSegmentSummary log, SnapshotStore snapshots) {
-            Optional<Snapshot> snapshot = snapshots.load(log.snapshotAt());
-            if (snapshot.isEmpty()) {
-                return new Broken("the log in " + dir.log() + " starts with the snapshot at " + log.snapshotAt()
-                        + ", which is missing in " + dir.snapshots()
-                        + "; restore the backup again into a new directory");
-            }
-            List<ClusterMember> members = new ArrayList<>();
-            for (Entry entry : log.changes()) {
-                try {
-                    MembershipChange change = MembershipChangeCodec.decode(entry);
-                    members.add(MemberJson.read(new String(change.context().array(), UTF_8)));
-                } catch (MalformedRecordException | IllegalArgumentException malformed) {
-                    return new Broken("entry " + entry.id() + " of the log in " + dir.log()
-                            + " contains no valid member: " + malformed.getMessage());
-                }
-            }
-            var membership = snapshot.get().membership();
-            boolean complete = membership.members().size() == members.size()
-                    && members.stream().allMatch(member -> membership.contains(member.id()));
-            if (!complete || !membership.contains(log.identity().memberId())) {
-                return new Broken("the log in " + dir.log() + " of " + log.identity() + " has the members " + members
-                        + ", but the snapshot has " + membership);
-            }
-            return new RestoredFromBackup(log.identity(), log.snapshotAt(), membership, members);
+    private DataDirContent readRestored(FirstSegmentSummary log) {
+        Optional<Snapshot> snapshot = snapshots.load(log.snapshotAt());
+        if (snapshot.isEmpty()) {
+            return new Broken("the log in " + dir.log() + " starts with the snapshot at " + log.snapshotAt()
+                    + ", which is missing in " + dir.snapshots()
+                    + "; restore the backup again into a new directory");
         }
+        List<ClusterMember> members = new ArrayList<>();
+        for (Entry entry : log.changes()) {
+            try {
+                MembershipChange change = MembershipChangeCodec.decode(entry);
+                members.add(MemberJson.read(new String(change.context().array(), UTF_8)));
+            } catch (MalformedRecordException | IllegalArgumentException malformed) {
+                return new Broken("entry " + entry.id() + " of the log in " + dir.log() + " contains no valid member: "
+                        + malformed.getMessage());
+            }
+        }
+        var membership = snapshot.get().membership();
+        boolean complete = membership.members().size() == members.size()
+                && members.stream().allMatch(member -> membership.contains(member.id()));
+        if (!complete || !membership.contains(log.identity().memberId())) {
+            return new Broken("the log in " + dir.log() + " of " + log.identity() + " has the members " + members
+                    + ", but the snapshot has " + membership);
+        }
+        return new RestoredFromBackup(log.identity(), log.snapshotAt(), membership, members);
     }
 }

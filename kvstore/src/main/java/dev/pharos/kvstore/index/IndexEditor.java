@@ -14,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe.
  */
-public final class IndexEditor {
+public final class IndexEditor extends KeyLookup {
     private final NodeLimits limits;
     private final EncodedIndexEntry indexEntry = new EncodedIndexEntry();
-    private final LeafInserter inserter;
 
     /** New right neighbours of the node that the last step returned, with the entries that didn't fit. */
     private final List<SplitNode> overflow = new ArrayList<>();
+
+    /** The leaves that replace the one that an entry is put into, in order. */
+    private final List<LeafNode> leaves = new ArrayList<>();
 
     /** The owner of the nodes that were created since the last {@link #publish}. */
     private Object mark = new Object();
@@ -37,7 +39,6 @@ public final class IndexEditor {
 
     IndexEditor(KeyIndex base) {
         this.limits = base.limits();
-        this.inserter = new LeafInserter(limits, indexEntry);
         this.published = base;
         this.root = base.root();
         this.entryCount = base.entryCount();
@@ -57,35 +58,23 @@ public final class IndexEditor {
     /** Removes a key, if it is present. */
     public void remove(Bytes key) {
         byte[] wanted = key.toByteArray();
-        if (root != null && IndexSearch.holds(root, wanted)) {
+        if (root != null && holds(root, wanted)) {
             entryCount--;
             root = lower(remove(root, wanted));
         }
     }
 
-    /** Includes all edits so far. */
-    public @Nullable IndexEntry get(Bytes key) {
-        return IndexSearch.get(root, key);
-    }
-
-    public long liveCount() {
-        return root == null ? 0 : root.live();
-    }
-
-    /** Includes all edits so far. */
-    public long count(KeyRange range) {
-        return IndexSearch.count(root, range);
-    }
-
-    /** Like {@link KeyIndex#pairBytes}; includes all edits so far. */
-    public long pairBytes(KeyRange range, long limit) {
-        return IndexSearch.pairBytes(root, range, limit);
+    @Override
+    @Nullable
+    IndexNode root() {
+        return root;
     }
 
     /**
      * Returns a cursor over all edits so far. It isn't affected by later edits, which copy nodes again, as after
      * {@link #publish}.
      */
+    @Override
     public IndexCursor cursor(KeyRange range) {
         return publish().cursor(range);
     }
@@ -107,13 +96,6 @@ public final class IndexEditor {
         int index = inner.childFor(indexEntry.key());
         inner.set(index, put(inner.child(index)));
         return settle(inner, index);
-    }
-
-    private IndexNode putIntoLeaf(LeafNode leaf) {
-        LeafNode first = inserter.put(mark, leaf, overflow);
-        entryCount += inserter.added() ? 1 : 0;
-        shrunk = inserter.shrunk();
-        return first;
     }
 
     private @Nullable IndexNode remove(IndexNode node, byte[] key) {
@@ -241,95 +223,67 @@ public final class IndexEditor {
         return node;
     }
 
-    /** Inserts an entry into a leaf, and splits the leaf into two or three if it doesn't fit. Owned by one editor. */
-    private static final class LeafInserter {
-        private final NodeLimits limits;
-        private final EncodedIndexEntry indexEntry;
+    /** Splits the leaf into two or three if the entry doesn't fit. Returns the first; the others overflow. */
+    private LeafNode putIntoLeaf(LeafNode leaf) {
+        leaves.clear();
+        int index = leaf.find(indexEntry.key());
 
-        /** The leaves that replace the original one, in order. */
-        private final List<LeafNode> leaves = new ArrayList<>();
-
-        private Object mark = new Object();
-        private boolean added;
-        private boolean shrunk;
-
-        LeafInserter(NodeLimits limits, EncodedIndexEntry indexEntry) {
-            this.limits = limits;
-            this.indexEntry = indexEntry;
+        shrunk = false;
+        if (index < 0) {
+            entryCount++;
+            insert(leaf, -1 - index);
+        } else {
+            replace(leaf, index);
         }
-
-        /** Returns the first leaf and adds the others to the list. */
-        LeafNode put(Object mark, LeafNode leaf, List<SplitNode> overflow) {
-            this.mark = mark;
-            leaves.clear();
-            int index = leaf.find(indexEntry.key());
-            added = index < 0;
-            shrunk = false;
-            if (added) {
-                insert(leaf, -1 - index);
-            } else {
-                replace(leaf, index);
-            }
-            for (int i = 1; i < leaves.size(); i++) {
-                overflow.add(LeafSplitter.sibling(leaves.get(i - 1), leaves.get(i)));
-            }
-            return leaves.get(0);
+        for (int i = 1; i < leaves.size(); i++) {
+            overflow.add(LeafSplitter.sibling(leaves.get(i - 1), leaves.get(i)));
         }
+        return leaves.get(0);
+    }
 
-        /** Returns whether the key is new. */
-        boolean added() {
-            return added;
+    private void insert(LeafNode leaf, int index) {
+        if (LeafSplitter.admitInsertion(limits, leaf, indexEntry)) {
+            leaves.add(LeafSplitter.inserted(mark, leaf, index, indexEntry));
+        } else if (index == 0 || index == leaf.count() || !insertIntoHalf(leaf, index)) {
+            // At an end, so that sorted insertions leave full leaves behind; or the entry is very long.
+            addPart(leaf, 0, index);
+            leaves.add(LeafNode.single(mark, indexEntry));
+            addPart(leaf, index, leaf.count());
         }
+    }
 
-        /** Returns whether the leaf has become smaller. */
-        boolean shrunk() {
-            return shrunk;
+    /** Does nothing if the entry is too long even for half a leaf. */
+    private boolean insertIntoHalf(LeafNode leaf, int index) {
+        int cut = leaf.middle();
+        LeafNode left = LeafSplitter.part(mark, leaf, 0, cut);
+        LeafNode right = LeafSplitter.part(mark, leaf, cut, leaf.count());
+        boolean intoLeft = index <= cut;
+        if (!LeafSplitter.admitInsertion(limits, intoLeft ? left : right, indexEntry)) {
+            return false;
         }
+        leaves.add(intoLeft ? LeafSplitter.inserted(mark, left, index, indexEntry) : left);
+        leaves.add(intoLeft ? right : LeafSplitter.inserted(mark, right, index - cut, indexEntry));
+        return true;
+    }
 
-        private void insert(LeafNode leaf, int index) {
-            if (LeafSplitter.admitInsertion(limits, leaf, indexEntry)) {
-                leaves.add(LeafSplitter.inserted(mark, leaf, index, indexEntry));
-            } else if (index == 0 || index == leaf.count() || !insertIntoHalf(leaf, index)) {
-                // At an end, so that sorted insertions leave full leaves behind; or the entry is very long.
-                addPart(leaf, 0, index);
-                leaves.add(LeafNode.single(mark, indexEntry));
-                addPart(leaf, index, leaf.count());
-            }
+    private void addPart(LeafNode leaf, int from, int to) {
+        if (to - from == leaf.count()) {
+            leaves.add(leaf);
+        } else if (from < to) {
+            leaves.add(LeafSplitter.part(mark, leaf, from, to));
         }
+    }
 
-        /** Does nothing if the entry is too long even for half a leaf. */
-        private boolean insertIntoHalf(LeafNode leaf, int index) {
-            int cut = leaf.middle();
-            LeafNode left = LeafSplitter.part(mark, leaf, 0, cut);
-            LeafNode right = LeafSplitter.part(mark, leaf, cut, leaf.count());
-            boolean intoLeft = index <= cut;
-            if (!LeafSplitter.admitInsertion(limits, intoLeft ? left : right, indexEntry)) {
-                return false;
-            }
-            leaves.add(intoLeft ? LeafSplitter.inserted(mark, left, index, indexEntry) : left);
-            leaves.add(intoLeft ? right : LeafSplitter.inserted(mark, right, index - cut, indexEntry));
-            return true;
-        }
-
-        private void addPart(LeafNode leaf, int from, int to) {
-            if (to - from == leaf.count()) {
-                leaves.add(leaf);
-            } else if (from < to) {
-                leaves.add(LeafSplitter.part(mark, leaf, from, to));
-            }
-        }
-
-        private void replace(LeafNode leaf, int index) {
-            int more = indexEntry.size(leaf.prefix()) - leaf.size(index);
-            LeafNode mine = leaf.isOwnedBy(mark) ? leaf : leaf.copy(mark, Math.max(0, more));
-            if (limits.admits(leaf.count(), leaf.bytes() + more)) {
-                mine.replace(index, indexEntry);
-                leaves.add(mine);
-                shrunk = more < 0;
-            } else {
-                mine.remove(index);
-                insert(mine, index);
-            }
+    private void replace(LeafNode leaf, int index) {
+        int more = indexEntry.size(leaf.prefix()) - leaf.size(index);
+        LeafNode mine = leaf.isOwnedBy(mark) ? leaf : leaf.copy(mark, Math.max(0, more));
+        if (limits.admits(leaf.count(), leaf.bytes() + more)) {
+            mine.replace(index, indexEntry);
+            leaves.add(mine);
+            shrunk = more < 0;
+        } else {
+            mine.remove(index);
+            insert(mine, index);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.index;
 
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -124,7 +125,7 @@ final class InnerNode extends IndexNode {
             int middle = (low + high) >>> 1;
             int order = Long.compareUnsigned(heads[middle], head);
             if (order == 0) {
-                order = KeyBytes.compare(separators[middle], key);
+                order = Arrays.compareUnsigned(separators[middle], key);
             }
             if (order <= 0) {
                 low = middle + 1;

@@ -9,10 +9,6 @@ import java.util.Arrays;
 final class KeyBytes {
     private KeyBytes() {}
 
-    static int compare(byte[] left, byte[] right) {
-        return Arrays.compareUnsigned(left, right);
-    }
-
     /** Returns the length of the common prefix. */
     static int common(byte[] left, int leftLength, byte[] right, int rightLength) {
         int length = Math.min(leftLength, rightLength);

@@ -1,15 +1,34 @@
 package dev.pharos.kvstore.index;
 
-import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable index of all keys at one revision, each with the numbers of its newest record. Thread-safe.
+ * An immutable index of all keys at one revision, each with the numbers of its newest record and the size of its pair.
  *
- * <p>Counts only include live keys. Everything else also includes deleted keys, whose newest record is a deletion.
+ * <p>It is a persistent B+tree. An {@link IndexEditor} copies the nodes that it changes and publishes a new root, so
+ * readers need no lock, and an old index shares all unchanged nodes with the newest one. Every node knows the number of
+ * live keys below it and the size of their pairs, so counts and size estimates take logarithmic time.
+ *
+ * <pre>
+ *                 InnerNode  separators, children, live keys and bytes of pairs below each child
+ *                 /       \
+ *         InnerNode       InnerNode
+ *         /   |   \       /   |   \
+ *  LeafNode LeafNode ... one byte array each: [common prefix][entry][entry]...   ...[slot 1][slot 0]
+ * </pre>
+ *
+ * <p>An entry consists of a flag byte, up to five varints and the rest of the key. A slot contains the position of the
+ * entry and the first two bytes of that rest, so that a search rarely has to read the entries. There are no objects per
+ * key: a million keys need about ten thousand leaves, which the garbage collector processes quickly.
+ *
+ * <p>Two neighbours with the same parent are merged if they fill less than three quarters of a node. So on average,
+ * nodes are at least three eighths full, whatever was deleted.
+ *
+ * <p>Threads: an index is thread-safe. An {@link IndexEditor}, {@link IndexLoader} or {@link IndexCursor}
+ * belongs to a single thread.
  */
-public final class KeyIndex {
+public final class KeyIndex extends KeyLookup {
     public static final KeyIndex EMPTY = empty(NodeLimits.defaults());
 
     private final NodeLimits limits;
@@ -31,10 +50,6 @@ public final class KeyIndex {
         return new IndexLoader(NodeLimits.defaults());
     }
 
-    public long liveCount() {
-        return root == null ? 0 : root.live();
-    }
-
     /** Returns the number of live and deleted keys. */
     public long entryCount() {
         return entryCount;
@@ -45,25 +60,7 @@ public final class KeyIndex {
         return root == null ? 0 : root.heapBytes();
     }
 
-    public @Nullable IndexEntry get(Bytes key) {
-        return IndexSearch.get(root, key);
-    }
-
-    /** Returns the number of live keys in a range, in logarithmic time. */
-    public long count(KeyRange range) {
-        return IndexSearch.count(root, range);
-    }
-
-    /**
-     * Returns the size of the pairs of the first live keys in a range, in logarithmic time.
-     *
-     * @param limit the number of keys; 0 or less for all
-     */
-    public long pairBytes(KeyRange range, long limit) {
-        return IndexSearch.pairBytes(root, range, limit);
-    }
-
-    /** Returns a cursor before the first entry of a range. */
+    @Override
     public IndexCursor cursor(KeyRange range) {
         return new IndexCursor(root, range);
     }
@@ -77,6 +74,7 @@ public final class KeyIndex {
         return limits;
     }
 
+    @Override
     @Nullable
     IndexNode root() {
         return root;

@@ -6,7 +6,6 @@ package dev.pharos.kvstore.index;
  * @param fanout the maximum number of children of an inner node
  */
 record NodeLimits(int leafBytes, int leafEntries, int fanout) {
-    private static final NodeLimits DEFAULT = new NodeLimits(4096, 128, 64);
 
     /** Slots contain 16-bit offsets. */
     private static final int MAX_LEAF_BYTES = 1 << 15;
@@ -15,7 +14,7 @@ record NodeLimits(int leafBytes, int leafEntries, int fanout) {
     private static final int MIN_FANOUT = 4;
 
     static NodeLimits defaults() {
-        return DEFAULT;
+        return new NodeLimits(4096, 128, 64);
     }
 
     NodeLimits {

@@ -12,8 +12,8 @@ import java.util.List;
  * steps down.
  *
  * <p><b>Grace.</b> After a restart of all members, a large fleet needs longer than a TTL to connect again. No lease
- * expires in the first minute after such a restart, nor in the first three of any term while a crowd renews late. Both
- * times are shorter with fewer leases.
+ * expires in the first minute after such a restart, nor in the first three of any term while many clients renew late.
+ * Both times are shorter with fewer leases.
  *
  * <p>Guarded by the lock of {@link LeaseStore}.
  */
@@ -25,7 +25,7 @@ final class LeaseDeadlines {
     private static final long GRACE_PER_LEASE_NANOS = SECOND_NANOS / 20;
 
     /** The first twenty buy nothing. */
-    private static final long CROWD_NANOS = 20 * GRACE_PER_LEASE_NANOS;
+    private static final long GRACE_THRESHOLD_NANOS = 20 * GRACE_PER_LEASE_NANOS;
 
     private static final long MAX_GRACE_AHEAD_NANOS = 10 * SECOND_NANOS;
 
@@ -54,7 +54,7 @@ final class LeaseDeadlines {
     /** The current or last period of grace, since the start of the term. */
     private long graceFrom;
 
-    private long graceUntil = -CROWD_NANOS;
+    private long graceUntil = -GRACE_THRESHOLD_NANOS;
 
     /** Grows with the number of leases at the start of the term. */
     private final long lastGrace;
@@ -143,7 +143,7 @@ final class LeaseDeadlines {
                 && wheel.expiry(slot) - now < addSeconds(0, leases.effectiveTtlSeconds(slot)) / 6) {
             counted.set(slot);
             graceFrom = now < graceUntil ? graceFrom : now;
-            long bought = Math.max(now - CROWD_NANOS, graceUntil) + GRACE_PER_LEASE_NANOS;
+            long bought = Math.max(now - GRACE_THRESHOLD_NANOS, graceUntil) + GRACE_PER_LEASE_NANOS;
             graceUntil = Math.max(graceUntil, Math.min(bought, Math.min(now + MAX_GRACE_AHEAD_NANOS, lastGrace)));
         }
     }

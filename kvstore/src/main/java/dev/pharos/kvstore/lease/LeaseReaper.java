@@ -56,11 +56,8 @@ public final class LeaseReaper {
      *     a retry
      */
     public record Limits(Duration checkInterval, int maxInFlight, int checkpointsPerEntry) {
-        private static final Limits DEFAULT = new Limits(Duration.ofMillis(500), 512, 1000);
-
-        /** The default settings. */
         public static Limits defaults() {
-            return DEFAULT;
+            return new Limits(Duration.ofMillis(500), 512, 1000);
         }
     }
 
@@ -94,7 +91,7 @@ public final class LeaseReaper {
         this.limits = limits;
         this.executor = executor;
         this.nanoClock = nanoClock;
-        this.checkpoints = new LeaseCheckpointer(leases, proposals, limits.checkpointsPerEntry(), executor, nanoClock);
+        this.checkpoints = new LeaseCheckpointer();
     }
 
     /** Checks the leases periodically until the returned future is cancelled. */
@@ -215,35 +212,15 @@ public final class LeaseReaper {
      *
      * <p>Owned by the reaper's thread.
      */
-    private static final class LeaseCheckpointer {
+    private final class LeaseCheckpointer {
         /** A tenth of the default checkpoint interval, so a checkpoint is late by at most that much. */
         private static final long ROUND_INTERVAL_NANOS = 30_000_000_000L;
 
         /** How many slots are checked while the lock is held. */
         private static final int SLOTS_PER_LOCK = 1000;
 
-        private final LeaseStore leases;
-        private final LeaseProposals proposals;
-        private final int checkpointsPerEntry;
-        private final Executor executor;
-        private final LongSupplier nanoClock;
-
-        private long lastRoundNanos;
+        private long lastRoundNanos = nanoClock.getAsLong();
         private boolean isRunning;
-
-        LeaseCheckpointer(
-                LeaseStore leases,
-                LeaseProposals proposals,
-                int checkpointsPerEntry,
-                Executor executor,
-                LongSupplier nanoClock) {
-            this.leases = leases;
-            this.proposals = proposals;
-            this.checkpointsPerEntry = checkpointsPerEntry;
-            this.executor = executor;
-            this.nanoClock = nanoClock;
-            this.lastRoundNanos = nanoClock.getAsLong();
-        }
 
         void check() {
             long now = nanoClock.getAsLong();
@@ -258,7 +235,7 @@ public final class LeaseReaper {
             int position = from;
             while (position != LeaseStore.DueCheckpoints.END) {
                 LeaseStore.DueCheckpoints part =
-                        leases.dueCheckpoints(position, Math.min(SLOTS_PER_LOCK, checkpointsPerEntry));
+                        leases.dueCheckpoints(position, Math.min(SLOTS_PER_LOCK, limits.checkpointsPerEntry()));
                 position = part.nextPosition();
                 if (!part.due().isEmpty()) {
                     propose(part);
@@ -311,15 +288,11 @@ public final class LeaseReaper {
                         System.Logger.Level.WARNING,
                         "expired leases can't be revoked while an alarm is active; retrying until the alarm is cleared"
                                 + " (see 'etcdctl alarm list')");
-                start(nowNanos);
-            } else if (mayRetry(nowNanos)) {
-                start(nowNanos);
             }
-        }
-
-        private void start(long nowNanos) {
-            isActive = true;
-            nextAttemptNanos = nowNanos + backoff.nextDelay().toNanos();
+            if (mayRetry(nowNanos)) {
+                isActive = true;
+                nextAttemptNanos = nowNanos + backoff.nextDelay().toNanos();
+            }
         }
 
         void applied() {

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.lease;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.Tenant;
@@ -28,6 +29,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Leases and attachments depend only on the applied log entries, and only the apply thread changes them. Deadlines
  * exist between {@link #promote} and {@link #demote}.
  *
+ * <pre>
+ *   grant ---> in the wheel ---fires---> expired ---taken---> revoke proposed ---applied---> gone
+ *               |        ^                  ^                        |
+ *               +-renew--+                  +--------rejected--------+
+ * </pre>
+ *
+ * <p>A renewal needs no log entry: it only stores the new expiry, and the timer wheel finds it when the old one fires.
+ * A new leader restarts every lease, so none expires too early.
+ *
+ * <p>{@link LeaseRenewals} renews leases on any thread. {@link LeaseReaper} polls the expired ones on its own thread,
+ * and proposes their revokes through {@link LeaseProposals}. Each lease is a slot in flat arrays, so that a million of
+ * them put little load on the garbage collector.
+ *
  * <p>Thread-safe. One lock guards everything. It is held for single steps on flat arrays, for the keys of one lease,
  * and for a loop over all leases when this member becomes leader or when all ids are listed. No callback runs under the
  * lock.
@@ -42,10 +56,16 @@ public final class LeaseStore {
     private final Executor callbacks;
     private final Object lock = new Object();
 
+    @GuardedBy("lock")
     private LeaseTable leases = new LeaseTable();
+
+    @GuardedBy("lock")
     private AttachedKeys keys = new AttachedKeys(leases);
+
+    @GuardedBy("lock")
     private final RevokeWaiters waiters = new RevokeWaiters();
     /** Null while this member does not lead. */
+    @GuardedBy("lock")
     private @Nullable LeaseDeadlines deadlines;
 
     /** Updated by {@link #completeRevokes}. */
@@ -76,8 +96,10 @@ public final class LeaseStore {
     public void replaceContent(LeaseStore filled) {
         demote();
         synchronized (lock) {
-            leases = filled.leases;
-            keys = filled.keys;
+            synchronized (filled.lock) {
+                leases = filled.leases;
+                keys = filled.keys;
+            }
         }
     }
 
@@ -466,6 +488,7 @@ public final class LeaseStore {
         static final DueCheckpoints NONE = new DueCheckpoints(0, List.of(), END);
     }
 
+    @GuardedBy("lock")
     private int slotOf(long id) {
         int slot = leases.find(id);
         if (slot == LeaseTable.NONE) {

@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.mvcc;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.Backend.BackendClosedException;
 import dev.pharos.kvstore.backend.BackendCursor;
@@ -53,18 +55,19 @@ final class Compactor implements AutoCloseable {
 
     private final Backend backend;
     private final StoreOptions options;
-    private final CompactorContext compactorContext;
+    private final CompactorContext context;
     private final Runnable afterBatch;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final Thread thread = new Thread(this::run, "kvstore-compactor");
 
-    private volatile CompactionListener meter = CompactionListener.NONE;
+    private volatile CompactionListener listener = CompactionListener.NONE;
 
-    /** Guarded by itself. */
+    @GuardedBy("itself")
     private final Deque<CompactionJob> waiting = new ArrayDeque<>();
 
-    /** Set when the thread has ended. Guarded by {@code waiting}. */
+    /** Set when the thread has ended. */
+    @GuardedBy("waiting")
     private @Nullable Throwable endedBy;
 
     /** Compactions that are staged but not published. Owned by the apply thread. */
@@ -79,25 +82,27 @@ final class Compactor implements AutoCloseable {
     Compactor(
             Backend backend,
             StoreOptions options,
-            CompactorContext compactorContext,
+            CompactorContext context,
             StoreRevisions revisions,
             Runnable afterBatch) {
         this.backend = backend;
         this.options = options;
-        this.compactorContext = compactorContext;
+        this.context = context;
         this.afterBatch = afterBatch;
         this.newestRevision = revisions.compactRevision();
         this.finishedRevision = revisions.finishedRevision();
         thread.setDaemon(true);
     }
 
-    void meter(CompactionListener newMeter) {
-        meter = newMeter;
+    void setListener(CompactionListener newListener) {
+        listener = newListener;
     }
 
     void start() {
         if (finishedRevision < newestRevision) {
-            waiting.add(new CompactionJob(newestRevision, finishedRevision, List.of()));
+            synchronized (waiting) {
+                waiting.add(new CompactionJob(newestRevision, finishedRevision, List.of()));
+            }
         }
         thread.start();
     }
@@ -117,8 +122,8 @@ final class Compactor implements AutoCloseable {
         CompletableFuture<Void> done = new CompletableFuture<>();
         prepared.add(new CompactionJob(revision, newestRevision, List.of(done)));
         newestRevision = revision;
-        if (compactorContext.hashes().areWanted()) {
-            compactorContext.hashes().expect(revision);
+        if (context.hashes().areWanted()) {
+            context.hashes().expect(revision);
         }
         return done;
     }
@@ -129,12 +134,15 @@ final class Compactor implements AutoCloseable {
             return;
         }
         synchronized (waiting) {
-            prepared.forEach(this::enqueue);
+            for (CompactionJob job : prepared) {
+                enqueue(job);
+            }
             waiting.notifyAll();
         }
         prepared.clear();
     }
 
+    @GuardedBy("waiting")
     private void enqueue(CompactionJob job) {
         if (endedBy != null) {
             job.fail(endedBy);
@@ -145,8 +153,8 @@ final class Compactor implements AutoCloseable {
             return;
         }
         CompactionJob last = waiting.removeLast();
-        compactorContext.hashes().giveUp(last.revision());
-        compactorContext.hashes().giveUp(job.revision());
+        context.hashes().giveUp(last.revision());
+        context.hashes().giveUp(job.revision());
         List<CompletableFuture<Void>> waiters = new ArrayList<>(last.waiters());
         waiters.addAll(job.waiters());
         waiting.add(new CompactionJob(job.revision(), last.previousRevision(), waiters));
@@ -154,10 +162,8 @@ final class Compactor implements AutoCloseable {
 
     private void run() {
         try {
-            CompactionJob job = take();
-            while (job != null) {
+            for (CompactionJob job = take(); job != null; job = take()) {
                 execute(job);
-                job = take();
             }
             end(new CancellationException("the store is closing"));
         } catch (BackendClosedException | CancellationException | InterruptedException stopping) {
@@ -170,7 +176,7 @@ final class Compactor implements AutoCloseable {
     }
 
     private void end(Throwable reason) {
-        compactorContext.hashes().end();
+        context.hashes().end();
         synchronized (waiting) {
             endedBy = reason;
             waiting.forEach(job -> job.fail(reason));
@@ -179,7 +185,7 @@ final class Compactor implements AutoCloseable {
     }
 
     private @Nullable CompactionJob take() throws InterruptedException {
-        DeadKeyQueue keyQueue = compactorContext.keyQueue();
+        DeadKeyQueue keyQueue = context.keyQueue();
         while (true) {
             synchronized (waiting) {
                 while (waiting.isEmpty() && !isClosing() && !keyQueue.canTakeMissed()) {
@@ -189,7 +195,7 @@ final class Compactor implements AutoCloseable {
                     return isClosing() ? null : waiting.poll();
                 }
             }
-            keyQueue.addMissedKeys(compactorContext.views().get(), finishedRevision);
+            keyQueue.addMissedKeys(context.views().get(), finishedRevision);
         }
     }
 
@@ -199,7 +205,7 @@ final class Compactor implements AutoCloseable {
 
     private void execute(CompactionJob job) throws InterruptedException {
         try {
-            if (compactorContext.hashes().isExpected(job.revision())) {
+            if (context.hashes().isExpected(job.revision())) {
                 removeAndHash(job);
             } else {
                 remove(job.revision());
@@ -212,18 +218,18 @@ final class Compactor implements AutoCloseable {
     }
 
     private void removeAndHash(CompactionJob job) throws InterruptedException {
-        ReadView view = compactorContext.views().get();
+        ReadView view = context.views().get();
         StoreRevisions before = new StoreRevisions(job.revision(), job.previousRevision(), finishedRevision);
         try (BackendSnapshot frozen = backend.snapshot()) {
             remove(job.revision());
             job.complete();
-            compactorContext.hashes().complete(StoreHash.ofCompaction(frozen, view, before, this::isClosing));
+            context.hashes().complete(StoreHash.ofCompaction(frozen, view, before, this::isClosing));
         }
     }
 
     private void remove(long revision) throws InterruptedException {
         Invariant.check(revision > finishedRevision, "compactions come in order", revision, finishedRevision);
-        CompactionPass pass = new CompactionPass(backend, compactorContext, finishedRevision, revision);
+        CompactionPass pass = new CompactionPass(revision);
         long startNanos = System.nanoTime();
         Failpoint.COMPACT_AFTER_COMMIT_SCHEDULED_COMPACT.hit();
         while (step(pass)) {
@@ -235,19 +241,19 @@ final class Compactor implements AutoCloseable {
         }
         long beforeIndex = System.nanoTime();
         finishedRevision = revision;
-        if (compactorContext.keyQueue().canTakeMissed()) {
-            compactorContext.keyQueue().addMissedKeys(compactorContext.views().get(), revision);
+        if (context.keyQueue().canTakeMissed()) {
+            context.keyQueue().addMissedKeys(context.views().get(), revision);
         }
         long now = System.nanoTime();
-        meter.index(now - beforeIndex);
-        meter.finished(now - startNanos);
+        listener.index(now - beforeIndex);
+        listener.finished(now - startNanos);
         LOG.log(System.Logger.Level.INFO, "finished scheduled compaction");
     }
 
     private boolean step(CompactionPass pass) {
         long before = System.nanoTime();
         boolean more = pass.step(options.compactionBatch());
-        meter.batch(System.nanoTime() - before, pass.takeRemoved());
+        listener.batch(System.nanoTime() - before, pass.takeRemoved());
         return more;
     }
 
@@ -257,17 +263,7 @@ final class Compactor implements AutoCloseable {
         synchronized (waiting) {
             waiting.notifyAll();
         }
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException interruption) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.joinUninterruptibly(thread);
     }
 
     /**
@@ -276,30 +272,21 @@ final class Compactor implements AutoCloseable {
      * is at the compact revision; then the next compaction removes it. So there is exactly one reason to remove each
      * record, and its size is counted once. Owned by the compactor's thread.
      */
-    private static final class CompactionPass {
+    private final class CompactionPass {
         /** Keys found dead in one step, where they are long. */
         private static final long MAX_DEAD_BYTES = 4 << 20;
 
-        private final Backend backend;
-        private final Compactor.CompactorContext compactorContext;
         private final long compactRevision;
-        private final RowBatch batch;
+        private final RowBatch batch = backend.newBatch();
         private final List<HistoryRow> deadKeys = new ArrayList<>();
         private byte[] from;
         private long bytes;
         private long deadBytes;
         private long removed;
 
-        /** @param finishedRevision the revision of the previous compaction, whose own tombstones are still there */
-        CompactionPass(
-                Backend backend,
-                Compactor.CompactorContext compactorContext,
-                long finishedRevision,
-                long compactRevision) {
-            this.backend = backend;
-            this.compactorContext = compactorContext;
+        /** Starts at the revision of the previous compaction, whose own tombstones are still there. */
+        CompactionPass(long compactRevision) {
             this.compactRevision = compactRevision;
-            this.batch = backend.newBatch();
             this.from = HistoryRow.key(Math.max(0, finishedRevision), 0);
         }
 
@@ -307,7 +294,7 @@ final class Compactor implements AutoCloseable {
         boolean step(int records) {
             boolean more = processRecords(records);
             if (bytes > 0) {
-                compactorContext.sizeTracker().storeRemoval(batch, bytes);
+                context.sizeTracker().storeRemoval(batch, bytes);
             }
             Failpoint.COMPACT_BEFORE_COMMIT_BATCH.hit();
             if (!more) {
@@ -318,9 +305,9 @@ final class Compactor implements AutoCloseable {
             if (!more) {
                 Failpoint.COMPACT_AFTER_SET_FINISHED_COMPACT.hit();
             }
-            compactorContext.sizeTracker().removed(bytes);
+            context.sizeTracker().removed(bytes);
             for (HistoryRow dead : deadKeys) {
-                compactorContext.keyQueue().add(dead.kv().key(), dead.revision());
+                context.keyQueue().add(dead.kv().key(), dead.revision());
             }
             batch.clear();
             deadKeys.clear();

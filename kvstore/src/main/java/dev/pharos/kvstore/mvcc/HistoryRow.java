@@ -79,11 +79,7 @@ public record HistoryRow(Kind kind, SubRevision revision, SubRevision previous, 
 
     /** Returns the size of the record in etcd's encoding, which counts for the size of the store. */
     long storageBytes() {
-        return storageBytes(kind, pair);
-    }
-
-    static long storageBytes(Kind kind, Bytes pair) {
-        return KeyBucketRow.storageBytes(kind, pair.length());
+        return KeyBucketRow.storageBytes(kind, pair);
     }
 
     public KeyBucketRow toStorage() {

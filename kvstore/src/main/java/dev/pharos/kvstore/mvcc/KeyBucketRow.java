@@ -14,8 +14,8 @@ public record KeyBucketRow(Bytes key, Bytes value) {
     private static final int DELETE_KEY_BYTES = 18;
     private static final int ROW_OVERHEAD_BYTES = 24;
 
-    static long storageBytes(Kind kind, int valueBytes) {
-        return (long) (kind == Kind.PUT ? PUT_KEY_BYTES : DELETE_KEY_BYTES) + valueBytes + ROW_OVERHEAD_BYTES;
+    static long storageBytes(Kind kind, Bytes value) {
+        return (long) (kind == Kind.PUT ? PUT_KEY_BYTES : DELETE_KEY_BYTES) + value.length() + ROW_OVERHEAD_BYTES;
     }
 
     public static Bytes key(Kind kind, SubRevision subRevision) {

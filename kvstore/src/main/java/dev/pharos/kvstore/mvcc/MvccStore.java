@@ -15,6 +15,7 @@ import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.Event.Kind;
+import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.EventHistory;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.raft.check.Invariant;
@@ -27,13 +28,29 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The multi-version key-value store (etcd: mvcc). All changes belong to the apply thread, which is the first one to
- * call {@link #begin}; reads are thread-safe. Changes become visible to readers and durable with {@link #publish}, all
- * at once.
+ * The multi-version key-value store (etcd: mvcc). {@link WriteTxn} changes it, {@link ReadView} reads it, and {@link
+ * Compactor} removes old revisions.
  *
- * <p>The rows are in the backend. The caller that opened the backend closes it after the store.
+ * <p>Each change is stored twice: as a {@link HistoryRow} under its revision, which points to the key's previous
+ * record, and as the {@link CurrentRow} of its key. The {@link KeyIndex} in memory names the newest record of each key.
+ * A view is just one immutable index. It needs neither a lock nor a snapshot of the rows: if a current row is newer
+ * than the index says, the reader finds the right record in the history.
+ *
+ * <pre>
+ *   begin - put, delete - end   one log entry  ->  staged rows, edited index, pending records
+ *   publish                     one batch      ->  rows on disk, then the index for readers, then the events
+ *   compact                     logical now    ->  removal later, on the compactor's thread
+ * </pre>
+ *
+ * <p>This order ensures that the rows are never older than an index that a reader has, and that records are removed
+ * only after readers can see the compaction.
+ *
+ * <p>All changes belong to the apply thread, which is the first one to call {@link #begin}. Views, scans, hashes and
+ * the history are thread-safe. The caller that opened the backend closes it after the store.
  */
 public final class MvccStore implements AutoCloseable, EventHistory {
+    private static final int DROPPED_PER_BATCH = 10_000;
+
     private final Backend backend;
     private final StoreSizeTracker sizeTracker;
     private final RecordLookup lookup;
@@ -41,7 +58,6 @@ public final class MvccStore implements AutoCloseable, EventHistory {
     private final StoreOptions.Memory memory;
     private final DeadKeyQueue keyQueue;
     private final Compactor compactor;
-    private final EventHistoryReader events;
     private final StoreHash hash;
     private final OwnerThread applyThread = new OwnerThread("the store");
     private final StagedChanges stage;
@@ -58,7 +74,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         this.sizeTracker = new StoreSizeTracker(backend);
         this.lookup = RecordLookup.in(backend);
         this.keyQueue = new DeadKeyQueue();
-        this.stage = new StagedChanges(backend, backend.newBatch(), index.edit(), sizeTracker, revisions);
+        this.stage = new StagedChanges(backend, index.edit(), sizeTracker, revisions);
         measure(index);
         this.memory = options.memory();
         this.cache =
@@ -69,7 +85,6 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         Compactor.CompactorContext compactorContext =
                 new Compactor.CompactorContext(sizeTracker, keyQueue, hashes, this::view);
         this.compactor = new Compactor(backend, options, compactorContext, revisions, afterBatch);
-        this.events = new EventHistoryReader(backend, this::view);
     }
 
     /**
@@ -88,20 +103,54 @@ public final class MvccStore implements AutoCloseable, EventHistory {
                     + " is incomplete, because the process ended during an import; delete it and import again");
         }
         StoreRevisions revisions = StoreRevisions.of(backend);
-        KeyIndex index = new IndexBuilder(backend, revisions, leases).build();
+        KeyIndex index = buildIndex(backend, revisions.compactRevision(), leases);
         MvccStore store = new MvccStore(backend, options, revisions, index, afterBatch);
         store.compactor.start();
         return store;
     }
 
-    private ReadView viewOf(KeyIndex index, long revision, long compactRevision) {
-        ReadSnapshot snapshot = new ReadSnapshot(
-                KeyLookup.of(index), backend, lookup, revision, revision, compactRevision, this::newestCompactRevision);
-        return new ReadView(snapshot, cache);
+    /**
+     * Builds the index from the newest record of each key. Also deletes the rows of keys that were deleted before the
+     * compact revision, because nobody can read them any more.
+     */
+    private static KeyIndex buildIndex(Backend backend, long compactRevision, LeaseAttachmentListener leases) {
+        IndexLoader loader = KeyIndex.loader();
+        KeyValueMetadata metadata = new KeyValueMetadata();
+        RowBatch drops = backend.newBatch();
+        try (BackendCursor rows = backend.scan(ColumnFamily.CURRENT)) {
+            while (rows.next()) {
+                Bytes key = Bytes.wrapUnsafe(rows.key());
+                CurrentRow row = CurrentRow.parse(rows.value());
+                long revision = row.revision().revision();
+                int sub = row.revision().sub();
+                if (row.kind() == Kind.PUT) {
+                    metadata.read(row.pair());
+                    long pairBytes = EncodedKeyValue.sizeInResponse(row.pair().length());
+                    loader.add(new IndexEntry(
+                            key, revision, sub, metadata.createRevision(), metadata.version(), pairBytes));
+                    if (metadata.lease() != 0) {
+                        leases.attached(key, metadata.lease());
+                    }
+                } else if (revision < compactRevision) {
+                    drops.delete(ColumnFamily.CURRENT, key.toByteArray());
+                    if (drops.count() == DROPPED_PER_BATCH) {
+                        backend.write(drops);
+                        drops.clear();
+                    }
+                } else {
+                    loader.add(IndexEntry.dead(key, revision, sub));
+                }
+            }
+        }
+        backend.write(drops);
+        drops.clear();
+        return loader.load();
     }
 
-    private long newestCompactRevision() {
-        return newest.snapshot().compactRevision();
+    private ReadView viewOf(KeyIndex index, long revision, long compactRevision) {
+        ReadSnapshot snapshot = new ReadSnapshot(
+                index, backend, lookup, revision, revision, compactRevision, () -> newest.lastCompaction());
+        return new ReadView(snapshot, cache);
     }
 
     /** Returns the newest published view. Thread-safe. */
@@ -134,12 +183,52 @@ public final class MvccStore implements AutoCloseable, EventHistory {
 
     @Override
     public Page read(long fromRevision, int maxEvents, long maxBytes) {
-        return events.read(fromRevision, maxEvents, maxBytes);
+        long through = newest.revision();
+        try (BackendCursor rows = backend.scan(ColumnFamily.HISTORY)) {
+            // Check after opening the cursor: a compaction removes records only after readers can see it, so the cursor
+            // still contains everything that this compact revision allows.
+            if (fromRevision < newest.compactRevision()) {
+                throw new RequestRejectedException(EtcdError.COMPACTED);
+            }
+            return readPage(rows, fromRevision, through, maxEvents, maxBytes);
+        }
+    }
+
+    /** Reads whole revisions until a limit is reached. */
+    private static Page readPage(BackendCursor rows, long fromRevision, long through, int maxEvents, long maxBytes) {
+        EventList events = new EventList();
+        long bytes = 0;
+        long last = 0;
+        boolean onRow = rows.seek(HistoryRow.key(Math.max(0, fromRevision), 0));
+        while (onRow) {
+            HistoryRow row = HistoryRow.parse(rows.key(), rows.value());
+            long revision = row.revision().revision();
+            if (revision > through) {
+                break;
+            }
+            if (revision != last && !events.isEmpty() && (events.size() >= maxEvents || bytes >= maxBytes)) {
+                return new Page(events, last);
+            }
+            events.add(row);
+            bytes += row.pair().length();
+            last = revision;
+            onRow = rows.next();
+        }
+        return new Page(events, Math.max(through, fromRevision - 1));
     }
 
     @Override
     public Optional<EncodedKeyValue> previous(Event event) {
-        return events.previous(event);
+        SubRevision subRevision = event.previous();
+        if (!subRevision.isPresent() || event.isCreate() || event.revision() <= newest.compactRevision()) {
+            return Optional.empty();
+        }
+        HistoryRow row = lookup.at(subRevision);
+        // A revision can change a key twice; the previous pair is the one of an earlier revision.
+        while (row != null && row.revision().revision() == event.revision()) {
+            row = row.previous().isPresent() ? lookup.at(row.previous()) : null;
+        }
+        return row != null && row.isPut() ? Optional.of(row.kv()) : Optional.empty();
     }
 
     /** Returns the hashes of the store. Thread-safe. */
@@ -272,7 +361,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
 
     /** Sets the listener for compactions. */
     public void setCompactionListener(CompactionListener compactions) {
-        compactor.meter(compactions);
+        compactor.setListener(compactions);
     }
 
     /** Completes if the compactor fails; the member must then stop. */
@@ -318,8 +407,6 @@ public final class MvccStore implements AutoCloseable, EventHistory {
      * @param memory the limits of the store's caches and reads
      */
     public record StoreOptions(int compactionBatch, Duration compactionPause, int rememberedHashes, Memory memory) {
-        private static final StoreOptions DEFAULT = new StoreOptions(1000, Duration.ZERO, 10);
-
         /**
          * Limits for the heap, in bytes.
          *
@@ -330,9 +417,8 @@ public final class MvccStore implements AutoCloseable, EventHistory {
          */
         public record Memory(long oldIndexBytes, long v2CacheBytes, long txnReadBytes) {}
 
-        /** The default settings. */
         public static StoreOptions defaults() {
-            return DEFAULT;
+            return new StoreOptions(1000, Duration.ZERO, 10);
         }
 
         public StoreOptions(int compactionBatch, Duration compactionPause, int rememberedHashes) {
@@ -341,8 +427,8 @@ public final class MvccStore implements AutoCloseable, EventHistory {
 
         public StoreOptions {
             if (compactionBatch < 1 || compactionPause.isNegative() || rememberedHashes < 0) {
-                throw new IllegalArgumentException(
-                        "the compaction batch must be at least 1, and neither pause nor number of hashes may be negative");
+                throw new IllegalArgumentException("the compaction batch must be at least 1,"
+                        + " and neither pause nor number of hashes may be negative");
             }
         }
     }
@@ -380,64 +466,6 @@ public final class MvccStore implements AutoCloseable, EventHistory {
     }
 
     /**
-     * Builds the index of a store from the newest record of each key. Also deletes the rows of keys that were deleted
-     * before the compact revision, because nobody can read them any more.
-     */
-    private static final class IndexBuilder {
-        private static final int DROPPED_PER_BATCH = 10_000;
-
-        private final Backend backend;
-        private final StoreRevisions revisions;
-        private final LeaseAttachmentListener leases;
-        private final IndexLoader loader = KeyIndex.loader();
-        private final KeyValueMetadata facts = new KeyValueMetadata();
-        private final RowBatch drops;
-
-        IndexBuilder(Backend backend, StoreRevisions revisions, LeaseAttachmentListener leases) {
-            this.backend = backend;
-            this.revisions = revisions;
-            this.leases = leases;
-            this.drops = backend.newBatch();
-        }
-
-        KeyIndex build() {
-            try (BackendCursor rows = backend.scan(ColumnFamily.CURRENT)) {
-                while (rows.next()) {
-                    add(rows.key(), CurrentRow.parse(rows.value()));
-                }
-            }
-            writeDrops();
-            return loader.load();
-        }
-
-        private void add(byte[] key, CurrentRow row) {
-            long revision = row.revision().revision();
-            int sub = row.revision().sub();
-            if (row.kind() == Kind.PUT) {
-                facts.read(row.pair());
-                Bytes bytes = Bytes.wrapUnsafe(key);
-                long pairBytes = EncodedKeyValue.sizeInResponse(row.pair().length());
-                loader.add(new IndexEntry(bytes, revision, sub, facts.createRevision(), facts.version(), pairBytes));
-                if (facts.lease() != 0) {
-                    leases.attached(bytes, facts.lease());
-                }
-            } else if (revision < revisions.compactRevision()) {
-                drops.delete(ColumnFamily.CURRENT, key);
-                if (drops.count() == DROPPED_PER_BATCH) {
-                    writeDrops();
-                }
-            } else {
-                loader.add(IndexEntry.dead(Bytes.wrapUnsafe(key), revision, sub));
-            }
-        }
-
-        private void writeDrops() {
-            backend.write(drops);
-            drops.clear();
-        }
-    }
-
-    /**
      * A view for long reads. Until it is closed, no compaction affects it, and removed data stay on disk. Thread-safe.
      */
     public static final class FrozenView implements AutoCloseable {
@@ -462,26 +490,17 @@ public final class MvccStore implements AutoCloseable, EventHistory {
 
     /** Receives the progress of compactions, for metrics. Called on the compactor's thread; must not block. */
     public interface CompactionListener {
-        CompactionListener NONE = new CompactionListener() {
-            @Override
-            public void batch(long nanos, long removedRevisions) {}
-
-            @Override
-            public void index(long nanos) {}
-
-            @Override
-            public void finished(long nanos) {}
-        };
+        CompactionListener NONE = new CompactionListener() {};
 
         /** A batch of records was checked, and the obsolete ones were removed with one write. */
-        void batch(long nanos, long removedRevisions);
+        default void batch(long nanos, long removedRevisions) {}
 
         /**
          * The index was searched for deleted keys that the {@link DeadKeyQueue} had dropped. Usually there are none.
          */
-        void index(long nanos);
+        default void index(long nanos) {}
 
         /** A compaction has finished; the time includes its pauses. */
-        void finished(long nanos);
+        default void finished(long nanos) {}
     }
 }

@@ -61,12 +61,7 @@ public final class RangeReader {
         if (isNewest()) {
             return snapshot.index().count(query.range());
         }
-        RevisionKeyIterator keys = iterate(query.range());
-        long count = 0;
-        while (keys.next()) {
-            count++;
-        }
-        return count;
+        return countFrom(iterate(query.range()), 0);
     }
 
     /** Returns the size of the result in key order. Reads no pair whose size is in the index. */
@@ -201,9 +196,7 @@ public final class RangeReader {
     /** Reads the pairs in key order, which is the order on disk, and returns them in the given order. */
     private List<EncodedKeyValue> contents(List<KeySnapshot> chosen) {
         Integer[] byKey = new Integer[chosen.size()];
-        for (int i = 0; i < byKey.length; i++) {
-            byKey[i] = i;
-        }
+        Arrays.setAll(byKey, i -> i);
         Arrays.sort(byKey, Comparator.comparing(i -> chosen.get(i).key()));
         EncodedKeyValue[] contents = new EncodedKeyValue[byKey.length];
         try (KeyValueFetcher pairs = new KeyValueFetcher(snapshot, revision, byKey.length)) {
@@ -232,14 +225,14 @@ public final class RangeReader {
             long version,
             @Nullable Bytes pair) implements KeyState {
 
-        static KeySnapshot of(KeyState state) {
+        static KeySnapshot of(KeyState state, @Nullable Bytes pair) {
             return new KeySnapshot(
                     state.key(),
                     state.modifiedRevision(),
                     state.modifiedSub(),
                     state.createRevision(),
                     state.version(),
-                    state.pair());
+                    pair);
         }
 
         static KeySnapshot of(IndexEntry entry) {
@@ -286,14 +279,12 @@ public final class RangeReader {
             if (canSkip(key)) {
                 return;
             }
-            SortedKey sortedKey = switch (sort.target()) {
-                case KEY -> new SortedKey(KeySnapshot.of(key), 0, Bytes.EMPTY, position);
-                case VERSION -> new SortedKey(KeySnapshot.of(key), key.version(), Bytes.EMPTY, position);
-                case CREATE -> new SortedKey(KeySnapshot.of(key), key.createRevision(), Bytes.EMPTY, position);
-                case MOD -> new SortedKey(KeySnapshot.of(key), key.modifiedRevision(), Bytes.EMPTY, position);
-                case VALUE -> byValue(key, pairs, position);
-            };
-            worstFirst.add(sortedKey);
+            if (sort.target() == SortTarget.VALUE) {
+                EncodedKeyValue kv = pairs.read(key);
+                worstFirst.add(new SortedKey(KeySnapshot.of(key, kv.encoded()), 0, kv.value(), position));
+            } else {
+                worstFirst.add(new SortedKey(KeySnapshot.of(key, key.pair()), numberOf(key), Bytes.EMPTY, position));
+            }
             if (worstFirst.size() > limit) {
                 worstFirst.remove();
             }
@@ -308,27 +299,19 @@ public final class RangeReader {
             boolean descending = sort.order() == SortOrder.DESCEND;
             return switch (sort.target()) {
                 case KEY -> !descending;
-                case VERSION -> isNoBetter(key.version(), worst.number(), descending);
-                case CREATE -> isNoBetter(key.createRevision(), worst.number(), descending);
-                case MOD -> isNoBetter(key.modifiedRevision(), worst.number(), descending);
+                case VERSION, CREATE, MOD ->
+                    descending ? numberOf(key) <= worst.number() : numberOf(key) >= worst.number();
                 case VALUE -> false;
             };
         }
 
-        private static boolean isNoBetter(long number, long worst, boolean descending) {
-            return descending ? number <= worst : number >= worst;
-        }
-
-        private static SortedKey byValue(KeyState key, KeyValueFetcher pairs, long position) {
-            EncodedKeyValue kv = pairs.read(key);
-            KeySnapshot found = new KeySnapshot(
-                    key.key(),
-                    key.modifiedRevision(),
-                    key.modifiedSub(),
-                    key.createRevision(),
-                    key.version(),
-                    kv.encoded());
-            return new SortedKey(found, 0, kv.value(), position);
+        private long numberOf(KeyState key) {
+            return switch (sort.target()) {
+                case VERSION -> key.version();
+                case CREATE -> key.createRevision();
+                case MOD -> key.modifiedRevision();
+                case KEY, VALUE -> 0;
+            };
         }
 
         long offered() {

@@ -16,7 +16,6 @@ public final class RangeScan {
     private final long revision;
     private final RevisionKeyIterator keys;
     private long remaining;
-    private long returned;
     private boolean ended;
 
     /**
@@ -72,7 +71,6 @@ public final class RangeScan {
                 advance();
             }
         }
-        returned += page.size();
         return page;
     }
 

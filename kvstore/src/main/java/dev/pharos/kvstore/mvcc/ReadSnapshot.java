@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.mvcc;
 
 import dev.pharos.kvstore.backend.RowReader;
+import dev.pharos.kvstore.index.KeyLookup;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.raft.check.Invariant;

@@ -106,16 +106,58 @@ public final class ReadView {
     }
 
     /**
-     * Returns the last changes of the keys in some ranges up to a revision, newest first.
+     * Returns the last changes of the keys in some ranges up to a revision, newest first. It follows each key's chain
+     * of records, so its cost doesn't depend on the changes of other keys. Of the changes up to the compact revision,
+     * only the puts that the compaction kept are left.
      *
      * @param ranges must not overlap
+     * @param revision 0 for the newest one
      * @param maxBytes the result ends with the change that reaches this size
      * @param isCancelled asked while later changes are skipped; if it is true, the result is empty
      * @throws dev.pharos.kvstore.model.RequestRejectedException FUTURE_REVISION or COMPACTED
      */
     public List<Event> changes(
             List<KeyRange> ranges, long revision, int limit, long maxBytes, BooleanSupplier isCancelled) {
-        return new ChangeReader(snapshot, revision, limit).read(ranges, maxBytes, isCancelled);
+        long through = snapshot.revisionToRead(revision);
+        // For each key, the position of its newest record that hasn't been returned; only the newest of them are kept.
+        NavigableSet<SubRevision> positions = new TreeSet<>();
+        for (KeyRange range : ranges) {
+            IndexCursor keys = snapshot.index().cursor(range);
+            while (keys.next()) {
+                SubRevision position = new SubRevision(keys.modifiedRevision(), keys.modifiedSub());
+                if (position.revision() > through) {
+                    if (isCancelled.getAsBoolean()) {
+                        return List.of();
+                    }
+                    HistoryRow earlier = snapshot.recordAt(position, through);
+                    position = earlier == null ? SubRevision.NONE : earlier.revision();
+                }
+                if (position.isPresent() && positions.add(position) && positions.size() > limit) {
+                    positions.pollFirst();
+                }
+            }
+        }
+        return readChains(positions, limit, maxBytes);
+    }
+
+    private List<Event> readChains(NavigableSet<SubRevision> positions, int limit, long maxBytes) {
+        List<Event> changes = new ArrayList<>();
+        long bytes = 0;
+        while (changes.size() < limit && bytes < maxBytes && !positions.isEmpty()) {
+            HistoryRow row = snapshot.lookup().at(requireNonNull(positions.pollLast()));
+            if (row == null) {
+                continue;
+            }
+            boolean isAfterCompaction = row.revision().revision() > snapshot.compactRevision();
+            if (isAfterCompaction || row.isPut()) {
+                changes.add(row.toEvent());
+                bytes += row.pair().length();
+            }
+            if (isAfterCompaction && row.previous().isPresent()) {
+                positions.add(row.previous());
+            }
+        }
+        return changes;
     }
 
     /** Returns a cached snapshot at exactly the requested revision if there is one. */
@@ -134,79 +176,5 @@ public final class ReadView {
     /** Returns the same view with other rows, which must be at least as new and protected from compactions. */
     ReadView withRows(RowReader rowReader) {
         return new ReadView(snapshot.withRows(rowReader), recent);
-    }
-
-    /**
-     * Reads the last changes of some keys, newest first. It follows each key's chain of records, so its cost doesn't
-     * depend on the changes of other keys. Not thread-safe.
-     */
-    private static final class ChangeReader {
-        private final ReadSnapshot snapshot;
-        private final long revision;
-        private final int limit;
-
-        /** For each key, the position of its newest record that hasn't been returned; only the newest {@code limit}. */
-        private final NavigableSet<SubRevision> positions = new TreeSet<>();
-
-        /**
-         * Chooses the revision to read.
-         *
-         * @param revision later changes are left out; 0 for the newest revision
-         * @throws dev.pharos.kvstore.model.RequestRejectedException FUTURE_REVISION or COMPACTED
-         */
-        public ChangeReader(ReadSnapshot snapshot, long revision, int limit) {
-            this.snapshot = snapshot;
-            this.revision = snapshot.revisionToRead(revision);
-            this.limit = limit;
-        }
-
-        /**
-         * Returns the changes. Of those up to the compact revision, only the puts that the compaction kept are left.
-         *
-         * @param maxBytes the result ends with the change that reaches this size
-         * @param isCancelled asked before each key that needs the disk; if it is true, the result is empty
-         */
-        public List<Event> read(List<KeyRange> ranges, long maxBytes, BooleanSupplier isCancelled) {
-            for (KeyRange range : ranges) {
-                if (!addNewestRecords(range, isCancelled)) {
-                    return List.of();
-                }
-            }
-            List<Event> changes = new ArrayList<>();
-            long bytes = 0;
-            while (changes.size() < limit && bytes < maxBytes && !positions.isEmpty()) {
-                HistoryRow row = snapshot.lookup().at(requireNonNull(positions.pollLast()));
-                if (row == null) {
-                    continue;
-                }
-                boolean isAfterCompaction = row.revision().revision() > snapshot.compactRevision();
-                if (isAfterCompaction || row.isPut()) {
-                    changes.add(row.toEvent());
-                    bytes += row.pair().length();
-                }
-                if (isAfterCompaction && row.previous().isPresent()) {
-                    positions.add(row.previous());
-                }
-            }
-            return changes;
-        }
-
-        private boolean addNewestRecords(KeyRange range, BooleanSupplier isCancelled) {
-            IndexCursor keys = snapshot.index().cursor(range);
-            while (keys.next()) {
-                SubRevision position = new SubRevision(keys.modifiedRevision(), keys.modifiedSub());
-                if (position.revision() > revision) {
-                    if (isCancelled.getAsBoolean()) {
-                        return false;
-                    }
-                    HistoryRow earlier = snapshot.recordAt(position, revision);
-                    position = earlier == null ? SubRevision.NONE : earlier.revision();
-                }
-                if (position.isPresent() && positions.add(position) && positions.size() > limit) {
-                    positions.pollFirst();
-                }
-            }
-            return true;
-        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.mvcc;
 
+import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backend.RowBatch;
 import dev.pharos.kvstore.backend.RowReader;
@@ -24,24 +25,24 @@ final class StagedChanges {
     private final RowReader rowReader;
     private final RowBatch batch;
     private final IndexEditor editor;
-    private final KeyLookup keys;
-    private final PendingRecords records;
     private final StoreSizeTracker sizeTracker;
+    private final RecordLookup publishedRecords;
+    private final RecordLookup records = this::recordAt;
     private long publishedRevision;
     private long revision;
     private long compactRevision;
+    private EventList events = new EventList();
 
-    StagedChanges(
-            RowReader rowReader,
-            RowBatch batch,
-            IndexEditor editor,
-            StoreSizeTracker sizeTracker,
-            StoreRevisions revisions) {
-        this.rowReader = rowReader;
-        this.batch = batch;
+    /** The index of the first event of each staged revision. Revisions are consecutive. */
+    private int[] starts = new int[64];
+
+    private int stagedRevisions;
+
+    StagedChanges(Backend backend, IndexEditor editor, StoreSizeTracker sizeTracker, StoreRevisions revisions) {
+        this.rowReader = backend;
+        this.batch = backend.newBatch();
         this.editor = editor;
-        this.keys = KeyLookup.of(editor);
-        this.records = new PendingRecords(RecordLookup.in(rowReader), revisions.revision());
+        this.publishedRecords = RecordLookup.in(backend);
         this.sizeTracker = sizeTracker;
         this.publishedRevision = revisions.revision();
         this.revision = revisions.revision();
@@ -75,7 +76,7 @@ final class StagedChanges {
     /** Returns the store with all staged changes, as of a revision. */
     ReadSnapshot moment(long asOf) {
         return new ReadSnapshot(
-                keys, rowReader, records, asOf, publishedRevision, compactRevision, () -> compactRevision);
+                editor, rowReader, records, asOf, publishedRevision, compactRevision, () -> compactRevision);
     }
 
     @Nullable
@@ -90,7 +91,7 @@ final class StagedChanges {
         long version = living == null ? 1 : living.version() + 1;
         EncodedKeyValue kv =
                 EncodedKeyValue.of(key, value, new Metadata(createRevision, subRevision.revision(), version, lease));
-        record(new Event(Kind.PUT, subRevision.revision(), subRevision.sub(), kv, placeOf(before)), kv.encoded());
+        record(new Event(Kind.PUT, subRevision.revision(), subRevision.sub(), kv, positionOf(before)), kv.encoded());
         long pairBytes = EncodedKeyValue.sizeInResponse(kv.encoded().length());
         editor.put(new IndexEntry(key, subRevision.revision(), subRevision.sub(), createRevision, version, pairBytes));
         return kv;
@@ -104,76 +105,43 @@ final class StagedChanges {
         editor.put(IndexEntry.dead(key, subRevision.revision(), subRevision.sub()));
     }
 
-    private static SubRevision placeOf(@Nullable IndexEntry entry) {
+    private static SubRevision positionOf(@Nullable IndexEntry entry) {
         return entry == null ? SubRevision.NONE : new SubRevision(entry.modifiedRevision(), entry.modifiedSub());
     }
 
     private void record(Event event, Bytes pair) {
         Bytes currentPair = event.kind() == Kind.PUT ? pair : Bytes.EMPTY;
-        byte[] here = RecordHeader.of(event.kind(), event.revision(), event.sub());
+        byte[] currentHeader = RecordHeader.of(event.kind(), event.revision(), event.sub());
         SubRevision previous = event.previous();
-        byte[] back = RecordHeader.of(event.kind(), previous.revision(), previous.sub());
-        batch.put(ColumnFamily.CURRENT, event.key(), here, currentPair);
-        batch.put(ColumnFamily.HISTORY, HistoryRow.key(event.revision(), event.sub()), back, pair);
-        sizeTracker.wrote(HistoryRow.storageBytes(event.kind(), pair));
-        records.add(event, pair);
+        byte[] historyHeader = RecordHeader.of(event.kind(), previous.revision(), previous.sub());
+        batch.put(ColumnFamily.CURRENT, event.key(), currentHeader, currentPair);
+        batch.put(ColumnFamily.HISTORY, HistoryRow.key(event.revision(), event.sub()), historyHeader, pair);
+        sizeTracker.wrote(KeyBucketRow.storageBytes(event.kind(), pair));
+        if (event.sub() == 0) {
+            if (stagedRevisions == starts.length) {
+                starts = Arrays.copyOf(starts, 2 * starts.length);
+            }
+            starts[stagedRevisions++] = events.size();
+        }
+        events.add(event, pair);
+    }
+
+    private @Nullable HistoryRow recordAt(SubRevision subRevision) {
+        if (subRevision.revision() <= publishedRevision) {
+            return publishedRecords.at(subRevision);
+        }
+        Event event = events.get(starts[(int) (subRevision.revision() - publishedRevision) - 1] + subRevision.sub());
+        return new HistoryRow(
+                event.kind(), subRevision, event.previous(), event.kv().encoded());
     }
 
     /** Nothing is pending any more. */
     List<Event> published() {
         batch.clear();
         publishedRevision = revision;
-        return records.publish(revision);
-    }
-
-    /**
-     * The records that aren't published yet, on top of the published ones. Owned by the apply thread.
-     *
-     * <p>Revisions are consecutive, so a record's position can be computed from its revision.
-     */
-    private static final class PendingRecords implements RecordLookup {
-        private final RecordLookup published;
-        private long publishedRevision;
-        private EventList events = new EventList();
-
-        /** The index of the first event of each pending revision. */
-        private int[] starts = new int[64];
-
-        private int revisions;
-
-        PendingRecords(RecordLookup published, long publishedRevision) {
-            this.published = published;
-            this.publishedRevision = publishedRevision;
-        }
-
-        /** @param pair as it is stored in the history */
-        void add(Event event, Bytes pair) {
-            if (event.sub() == 0) {
-                if (revisions == starts.length) {
-                    starts = Arrays.copyOf(starts, 2 * starts.length);
-                }
-                starts[revisions++] = events.size();
-            }
-            events.add(event, pair);
-        }
-
-        @Override
-        public @Nullable HistoryRow at(SubRevision subRevision) {
-            if (subRevision.revision() <= publishedRevision) {
-                return published.at(subRevision);
-            }
-            Event event =
-                    events.get(starts[(int) (subRevision.revision() - publishedRevision) - 1] + subRevision.sub());
-            return new HistoryRow(
-                    event.kind(), subRevision, event.previous(), event.kv().encoded());
-        }
-
-        List<Event> publish(long revision) {
-            List<Event> all = events;
-            events = new EventList();
-            revisions = 0;
-            publishedRevision = revision;
-            return all;
-        }
+        stagedRevisions = 0;
+        List<Event> published = events;
+        events = new EventList();
+        return published;
     }
 }

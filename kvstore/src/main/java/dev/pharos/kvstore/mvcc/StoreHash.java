@@ -1,45 +1,26 @@
 package dev.pharos.kvstore.mvcc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.BackendCursor;
 import dev.pharos.kvstore.backend.BackendSnapshot;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.mvcc.KeyValueHasher.RecordSource;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.value.Bytes;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
 
 /**
  * Computes the hashes with which members compare their data. Thread-safe. Reads all records, so don't call it on a
  * thread that must not block.
  */
 public final class StoreHash {
-    /** In the order of etcd's bucket names, with the history in the place of the bucket {@code key}. */
-    private static final ColumnFamily[] BUCKETS = {
-        ColumnFamily.ALARM,
-        ColumnFamily.AUTH,
-        ColumnFamily.AUTH_ROLES,
-        ColumnFamily.AUTH_USERS,
-        ColumnFamily.CLUSTER,
-        ColumnFamily.HISTORY,
-        ColumnFamily.LEASE,
-        ColumnFamily.MEMBERS,
-        ColumnFamily.MEMBERS_REMOVED
-    };
 
     private final Backend backend;
     private final Supplier<ReadView> views;
@@ -105,7 +86,8 @@ public final class StoreHash {
             RowReader rowReader, ReadView view, StoreRevisions revisions, BooleanSupplier canceled) {
         BooleanSupplier anyKeyLives =
                 () -> RangeReader.anyKeyLives(view.snapshot().withRows(rowReader), revisions.revision());
-        return new KeyValueHasher(new StoredRecords(rowReader), revisions, anyKeyLives, canceled).compute();
+        return new KeyValueHasher((from, visitor) -> visit(rowReader, from, visitor), revisions, anyKeyLives, canceled)
+                .compute();
     }
 
     /**
@@ -117,7 +99,8 @@ public final class StoreHash {
         BooleanSupplier keepsAny =
                 () -> RangeReader.anyKeyLives(view.snapshot().withRows(rowReader), revisions.revision())
                         || deletesAt(rowReader, revisions.revision());
-        return new KeyValueHasher(new StoredRecords(rowReader), revisions, keepsAny, canceled).compute();
+        return new KeyValueHasher((from, visitor) -> visit(rowReader, from, visitor), revisions, keepsAny, canceled)
+                .compute();
     }
 
     private static boolean deletesAt(RowReader rowReader, long revision) {
@@ -137,53 +120,11 @@ public final class StoreHash {
         }
     }
 
-    /**
-     * Computes the hash of all data, as etcd would store them in its buckets.
-     *
-     * @param metaRows the rows of the bucket {@code meta} that are part of the hash
-     */
-    int hash(SortedMap<Bytes, Bytes> metaRows) {
-        CRC32C crc = new CRC32C();
-        try (BackendSnapshot frozen = backend.snapshot()) {
-            for (ColumnFamily bucket : BUCKETS) {
-                boolean records = bucket == ColumnFamily.HISTORY;
-                crc.update((records ? "key" : bucket.storedName()).getBytes(UTF_8));
-                hashRows(frozen, bucket, crc);
-            }
-        }
-        crc.update("meta".getBytes(UTF_8));
-        for (Map.Entry<Bytes, Bytes> row : metaRows.entrySet()) {
-            crc.update(row.getKey().toByteArray());
-            crc.update(row.getValue().toByteArray());
-        }
-        return (int) crc.getValue();
-    }
-
-    private static void hashRows(RowReader rowReader, ColumnFamily bucket, CRC32C crc) {
-        try (BackendCursor cursor = rowReader.scan(bucket)) {
-            while (cursor.next()) {
-                if (bucket == ColumnFamily.HISTORY) {
-                    KeyBucketRow stored =
-                            HistoryRow.parse(cursor.key(), cursor.value()).toStorage();
-                    crc.update(stored.key().toByteArray());
-                    crc.update(stored.value().toByteArray());
-                } else {
-                    crc.update(cursor.key());
-                    crc.update(cursor.value());
-                }
-            }
-        }
-    }
-
-    /** The history records in the rows of a backend. */
-    private record StoredRecords(RowReader rowReader) implements RecordSource {
-        @Override
-        public void visit(long fromRevision, Predicate<HistoryRow> visitor) {
-            try (BackendCursor cursor = rowReader.scan(ColumnFamily.HISTORY)) {
-                boolean onRow = cursor.seek(HistoryRow.key(fromRevision, 0));
-                while (onRow && visitor.test(HistoryRow.parse(cursor.key(), cursor.value()))) {
-                    onRow = cursor.next();
-                }
+    private static void visit(RowReader rowReader, long fromRevision, Predicate<HistoryRow> visitor) {
+        try (BackendCursor cursor = rowReader.scan(ColumnFamily.HISTORY)) {
+            boolean onRow = cursor.seek(HistoryRow.key(fromRevision, 0));
+            while (onRow && visitor.test(HistoryRow.parse(cursor.key(), cursor.value()))) {
+                onRow = cursor.next();
             }
         }
     }

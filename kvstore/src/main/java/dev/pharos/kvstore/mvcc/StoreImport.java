@@ -83,7 +83,7 @@ public final class StoreImport implements AutoCloseable {
         history.put(HistoryRow.key(subRevision.revision(), subRevision.sub()), back, kv.encoded());
         // Only the revisions are needed here.
         newest.put(IndexEntry.dead(kv.key(), subRevision.revision(), subRevision.sub()));
-        bytes += HistoryRow.storageBytes(kind, kv.encoded());
+        bytes += KeyBucketRow.storageBytes(kind, kv.encoded());
     }
 
     /**

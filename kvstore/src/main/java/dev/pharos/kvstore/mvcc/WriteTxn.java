@@ -78,7 +78,7 @@ public final class WriteTxn {
 
     /** Puts a key and returns the new key-value pair. */
     public EncodedKeyValue put(Bytes key, Bytes value, long lease) {
-        return stage.put(nextPlace(), key, value, lease);
+        return stage.put(nextPosition(), key, value, lease);
     }
 
     /** Deletes the live keys of a range and returns their number. */
@@ -99,7 +99,8 @@ public final class WriteTxn {
         while (true) {
             List<IndexEntry> batch = firstLive(remaining);
             for (IndexEntry entry : batch) {
-                stage.delete(nextPlace(), entry.key(), new SubRevision(entry.modifiedRevision(), entry.modifiedSub()));
+                stage.delete(
+                        nextPosition(), entry.key(), new SubRevision(entry.modifiedRevision(), entry.modifiedSub()));
                 deleted.accept(entry.key());
             }
             count += batch.size();
@@ -124,7 +125,7 @@ public final class WriteTxn {
         return entries;
     }
 
-    private SubRevision nextPlace() {
+    private SubRevision nextPosition() {
         Invariant.check(open, "a transaction that has ended changes nothing");
         return new SubRevision(stage.revision() + 1, changes++);
     }

@@ -68,7 +68,7 @@ public final class AuthOperations {
      * are known to be there, and otherwise one that can't be guessed.
      */
     public String passwordForLog(String password) {
-        String version = member.applied().cluster().state().version();
+        String version = member.cluster().version();
         boolean isKnown = !version.isEmpty() && !version.equals(EtcdVersions.LOWEST_CLUSTER);
         if (isKnown && !EtcdVersions.isBelow(version, "3.5")) {
             return "";

@@ -94,7 +94,7 @@ public final class AutoMaintenance {
 
     /** The alarm of a removed member has no other owner. */
     private Optional<Alarm> findOwnAlarm() {
-        Set<Long> removed = member.applied().cluster().state().removed();
+        Set<Long> removed = member.cluster().removed();
         return member.applied().alarms().active().stream()
                 .filter(alarm -> alarm.kind() == Alarm.Kind.NOSPACE
                         && (alarm.member() == member.memberId() || removed.contains(alarm.member())))

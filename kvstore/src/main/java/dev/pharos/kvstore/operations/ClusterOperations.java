@@ -7,7 +7,6 @@ import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterMember.Kind;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.operations.LeaderForwarder.LeaderCall;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.wire.error.EtcdError;
@@ -29,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /**
@@ -38,6 +38,10 @@ import java.util.stream.LongStream;
 public final class ClusterOperations {
     /** The share of the leader's log that a learner must have before it can be promoted. */
     private static final double MIN_LEARNER_PROGRESS = 0.9;
+
+    /** A scheme, a host and a port, without a path. */
+    private static final Pattern PEER_URL =
+            Pattern.compile("(https?://(\\[[^\\]/]+\\]|[^:/]+):\\d{1,5}|unixs?://[^/].*)");
 
     private final MemberContext member;
     private final WriteGate gate;
@@ -84,11 +88,11 @@ public final class ClusterOperations {
     /** Adds a member. It has no name and no client URLs until it has started. */
     public CompletionStage<MemberAddResponse> add(Principal principal, List<String> peerUrls, Kind kind) {
         requireFreeUrls(peerUrls, 0);
-        check.ifPresent(rules -> rules.requireMayAdd(state(), kind));
+        check.ifPresent(rules -> rules.requireMayAdd(member.cluster(), kind));
         // The ID depends on the second, so a member with these URLs that was removed a moment ago would have the same.
         long id = LongStream.iterate(clock.instant().getEpochSecond(), second -> second + 1)
                 .map(second -> ClusterIds.forAddedMember(peerUrls, second))
-                .filter(candidate -> !state().removed().contains(candidate))
+                .filter(candidate -> !member.cluster().removed().contains(candidate))
                 .findFirst()
                 .orElseThrow();
         var added = new ClusterMember(id, "", peerUrls, List.of(), kind);
@@ -104,8 +108,8 @@ public final class ClusterOperations {
 
     public CompletionStage<MemberRemoveResponse> remove(Principal principal, long id) {
         var leaving = requireMember(id);
-        check.ifPresent(rules -> rules.requireMayRemove(state(), leaving));
-        if (state().members().size() == 1) {
+        check.ifPresent(rules -> rules.requireMayRemove(member.cluster(), leaving));
+        if (member.cluster().members().size() == 1) {
             throw new RequestRejectedException(EtcdError.NOT_ENOUGH_STARTED_MEMBERS);
         }
         MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
@@ -124,9 +128,9 @@ public final class ClusterOperations {
         return gate.forward(
                         principal,
                         request,
-                        () -> leader.call(new LeaderCall<>(
+                        () -> leader.call(
                                 () -> promoteAsLeader(id),
-                                there -> leader.client().promote(there, id, token))))
+                                remote -> leader.client().promote(remote, id, token)))
                 .thenApply(done -> MemberPromoteResponse.newBuilder()
                         .setHeader(header())
                         .addAllMembers(members())
@@ -165,8 +169,10 @@ public final class ClusterOperations {
             if (!learner.isLearner()) {
                 throw new RequestRejectedException(EtcdError.MEMBER_NOT_LEARNER);
             }
-            check.ifPresent(rules -> rules.requireMayPromote(state()));
-            return member.ownWrites().promote(learner).thenApply(done -> state().sorted());
+            check.ifPresent(rules -> rules.requireMayPromote(member.cluster()));
+            return member.ownWrites()
+                    .promote(learner)
+                    .thenApply(done -> member.cluster().sorted());
         });
     }
 
@@ -208,24 +214,17 @@ public final class ClusterOperations {
     }
 
     private ClusterMember requireMember(long id) {
-        return state().member(id).orElseThrow(() -> new RequestRejectedException(EtcdError.MEMBER_NOT_FOUND));
+        return member.cluster().member(id).orElseThrow(() -> new RequestRejectedException(EtcdError.MEMBER_NOT_FOUND));
     }
 
     /** Rejects malformed URLs, and URLs that another member has. */
     private void requireFreeUrls(List<String> peerUrls, long ownId) {
-        if (peerUrls.isEmpty() || !peerUrls.stream().allMatch(PeerUrl::isWellFormed)) {
+        if (peerUrls.isEmpty() || !peerUrls.stream().allMatch(PEER_URL.asMatchPredicate())) {
             throw new RequestRejectedException(EtcdError.BAD_MEMBER_URLS);
         }
-        boolean taken = state().sorted().stream()
-                .filter(other -> other.id() != ownId)
-                .anyMatch(other -> other.peerUrls().stream().anyMatch(peerUrls::contains));
-        if (taken) {
+        if (member.cluster().isPeerUrlTaken(peerUrls, ownId)) {
             throw new RequestRejectedException(EtcdError.PEER_URL_EXISTS);
         }
-    }
-
-    private ClusterState state() {
-        return member.applied().cluster().state();
     }
 
     /** As in etcd, responses about the cluster have no revision. */
@@ -234,7 +233,9 @@ public final class ClusterOperations {
     }
 
     private List<Member> members() {
-        return state().sorted().stream().map(ClusterOperations::message).toList();
+        return member.cluster().sorted().stream()
+                .map(ClusterOperations::message)
+                .toList();
     }
 
     private static Member message(ClusterMember member) {

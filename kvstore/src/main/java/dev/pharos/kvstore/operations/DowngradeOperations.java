@@ -34,7 +34,7 @@ public final class DowngradeOperations {
     public CompletionStage<Boolean> isActive() {
         return member.reads()
                 .confirm()
-                .thenApply(confirmed -> state().downgrade().isActive());
+                .thenApply(confirmed -> member.cluster().downgrade().isActive());
     }
 
     /** Executes a downgrade request. The response contains the current cluster version. */
@@ -54,7 +54,7 @@ public final class DowngradeOperations {
     private CompletionStage<String> validate(String version) {
         String target = EtcdVersions.minor(version) + ".0";
         return member.reads().confirm().thenApply(confirmed -> {
-            ClusterState cluster = state();
+            ClusterState cluster = member.cluster();
             requireVersion(cluster);
             if (!EtcdVersions.isOneBelow(target, cluster.version())) {
                 throw new RequestRejectedException(EtcdError.INVALID_DOWNGRADE_TARGET);
@@ -67,7 +67,7 @@ public final class DowngradeOperations {
     }
 
     private CompletionStage<EmptyResponse> enable(Principal principal, String target) {
-        if (EtcdVersions.isBelow(state().version(), FIRST_WITH_DOWNGRADES)) {
+        if (EtcdVersions.isBelow(member.cluster().version(), FIRST_WITH_DOWNGRADES)) {
             throw new RequestRejectedException(EtcdError.NOT_CAPABLE);
         }
         return propose(
@@ -77,7 +77,7 @@ public final class DowngradeOperations {
     /** Cancelling succeeds even if no downgrade is active. */
     private CompletionStage<EmptyResponse> cancel(Principal principal) {
         return member.reads().confirm().thenCompose(confirmed -> {
-            DowngradeTarget downgrade = state().downgrade();
+            DowngradeTarget downgrade = member.cluster().downgrade();
             return downgrade.isActive()
                     ? propose(principal, DowngradeInfoSetRequest.newBuilder())
                     : CompletableFuture.completedFuture(EmptyResponse.getDefaultInstance());
@@ -90,7 +90,7 @@ public final class DowngradeOperations {
     }
 
     private DowngradeResponse response() {
-        ClusterState cluster = state();
+        ClusterState cluster = member.cluster();
         requireVersion(cluster);
         return DowngradeResponse.newBuilder()
                 .setHeader(member.header())
@@ -102,9 +102,5 @@ public final class DowngradeOperations {
         if (cluster.version().isEmpty()) {
             throw new RequestRejectedException(EtcdError.CLUSTER_VERSION_UNAVAILABLE);
         }
-    }
-
-    private ClusterState state() {
-        return member.applied().cluster().state();
     }
 }

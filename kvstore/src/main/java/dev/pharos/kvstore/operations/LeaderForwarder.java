@@ -35,20 +35,18 @@ public final class LeaderForwarder {
         this.timeout = timeout;
     }
 
-    /** A request as a local and as a remote call. */
-    record LeaderCall<T>(Supplier<CompletionStage<T>> local, Function<ClusterMember, CompletionStage<T>> remote) {}
-
     LeaderClient client() {
         return requests;
     }
 
     /** Fails with the {@link RequestRejectedException} of the leader, or with NO_LEADER or TIMEOUT. */
-    <T> CompletionStage<T> call(LeaderCall<T> call) {
-        return call(call, System.nanoTime() + timeout.toNanos());
+    <T> CompletionStage<T> call(
+            Supplier<CompletionStage<T>> local, Function<ClusterMember, CompletionStage<T>> remote) {
+        return retry(() -> tryOnce(local, remote), System.nanoTime() + timeout.toNanos());
     }
 
-    private <T> CompletionStage<T> call(LeaderCall<T> call, long deadlineNanos) {
-        return tryOnce(call).exceptionallyCompose(failure -> {
+    private <T> CompletionStage<T> retry(Supplier<CompletionStage<T>> attempt, long deadlineNanos) {
+        return attempt.get().exceptionallyCompose(failure -> {
             Throwable cause = CompletionCause.of(failure);
             if (cause instanceof RequestRejectedException rejected && !NOT_LEADER_ERRORS.contains(rejected.error())) {
                 return CompletableFuture.failedFuture(cause);
@@ -58,16 +56,17 @@ public final class LeaderForwarder {
                         member.status().leader() == 0 ? EtcdError.NO_LEADER : EtcdError.TIMEOUT));
             }
             Executor later = CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS);
-            return CompletableFuture.runAsync(() -> {}, later).thenCompose(paused -> call(call, deadlineNanos));
+            return CompletableFuture.runAsync(() -> {}, later).thenCompose(paused -> retry(attempt, deadlineNanos));
         });
     }
 
-    private <T> CompletionStage<T> tryOnce(LeaderCall<T> call) {
+    private <T> CompletionStage<T> tryOnce(
+            Supplier<CompletionStage<T>> local, Function<ClusterMember, CompletionStage<T>> remote) {
         try {
             if (member.status().role() == RoleName.LEADER) {
-                return call.local().get();
+                return local.get();
             }
-            return leader().map(call.remote())
+            return leader().map(remote)
                     .orElseGet(
                             () -> CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NOT_LEADER)));
         } catch (RuntimeException refused) {
@@ -77,8 +76,6 @@ public final class LeaderForwarder {
 
     private Optional<ClusterMember> leader() {
         long id = member.status().leader();
-        return id == member.memberId()
-                ? Optional.empty()
-                : member.applied().cluster().state().member(id);
+        return id == member.memberId() ? Optional.empty() : member.cluster().member(id);
     }
 }

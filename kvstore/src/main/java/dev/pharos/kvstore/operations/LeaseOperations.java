@@ -1,12 +1,12 @@
 package dev.pharos.kvstore.operations;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.lease.LeaseRenewals;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.lease.LeaseStore.TimeToLive;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.operations.LeaderForwarder.LeaderCall;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
@@ -108,14 +108,14 @@ public final class LeaseOperations {
     }
 
     private CompletionStage<Long> renewAlone(long id) {
-        return leader.call(new LeaderCall<>(
+        return leader.call(
                 () -> renewAsLeader(id),
-                there -> leader.client().renew(there, id).thenApply(LeaseKeepAliveResponse::getTTL)));
+                remote -> leader.client().renew(remote, id).thenApply(LeaseKeepAliveResponse::getTTL));
     }
 
     private CompletionStage<List<Long>> renewAll(List<Long> ids) {
-        return leader.call(new LeaderCall<>(
-                () -> renewAllAsLeader(ids), there -> leader.client().renewAll(there, ids)));
+        return leader.call(
+                () -> renewAllAsLeader(ids), remote -> leader.client().renewAll(remote, ids));
     }
 
     /** Like {@link #renewAsLeader}, but with {@link #RENEW_ALONE} for a lease that would make the others wait. */
@@ -151,12 +151,12 @@ public final class LeaseOperations {
     /** Returns the remaining TTL. Considers all leases that were granted or revoked before the call. */
     public CompletionStage<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
         Failpoint.BEFORE_LOOKUP_WHEN_LEASE_TIME_TO_LIVE.hit();
-        return leader.call(new LeaderCall<>(
+        return leader.call(
                 () -> timeToLiveAsLeader(request),
-                there -> leader.client()
-                        .timeToLive(there, request)
+                remote -> leader.client()
+                        .timeToLive(remote, request)
                         .thenApply(answer ->
-                                answer.toBuilder().setHeader(member.header()).build())));
+                                answer.toBuilder().setHeader(member.header()).build()));
     }
 
     /** Returns the remaining TTL if this member is the leader, which alone knows the deadlines; fails otherwise. */
@@ -205,9 +205,11 @@ public final class LeaseOperations {
 
         private final Function<List<Long>, CompletionStage<List<Long>>> renewAll;
 
-        /** Guarded by {@code this}, like the next field. Each open stream adds at most one renewal. */
+        /** Each open stream adds at most one renewal. */
+        @GuardedBy("this")
         private List<Renewal> waiting = new ArrayList<>();
 
+        @GuardedBy("this")
         private boolean isPausing;
 
         private record Renewal(long id, CompletableFuture<Long> ttl) {}

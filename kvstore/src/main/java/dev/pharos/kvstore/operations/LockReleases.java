@@ -2,6 +2,7 @@ package dev.pharos.kvstore.operations;
 
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
@@ -25,7 +26,8 @@ final class LockReleases {
     /** A release only matters until it is applied, so this is enough for 50,000 a second on a slow disk. */
     private static final int MAX_KEYS = 512;
 
-    /** The keys by their create revision, the oldest release first. Guarded by {@code this}. */
+    /** The keys by their create revision, the oldest release first. */
+    @GuardedBy("this")
     private final SetMultimap<Long, Bytes> keysByRevision = LinkedHashMultimap.create();
 
     /** Returns the command that deletes the keys if all of them have the create revision. */

@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Comparators;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.IndexEntry;
 import dev.pharos.kvstore.model.ChangeBatch;
@@ -117,10 +118,10 @@ public final class LockWaiters implements ChangeBatchListener {
     private final LockReleases releases = new LockReleases();
     private final AtomicLong lastNumber = new AtomicLong();
 
-    /** Guarded by {@code this}. */
+    @GuardedBy("this")
     private final Map<SubRevision, Set<Sleeper>> sleeping = new HashMap<>();
 
-    /** Guarded by {@code this}. */
+    @GuardedBy("this")
     private final Map<LineId, Line> lines = new HashMap<>();
 
     private volatile boolean isStopped;
@@ -274,10 +275,19 @@ public final class LockWaiters implements ChangeBatchListener {
         // A line that is awake belongs to another thread, which does the same before it lets the line sleep.
         if (line != null && line.waits.remove(wait) && !line.records.isEmpty()) {
             line.forgetSurplusKeys();
-            if (line.endIfEmpty()) {
+            if (endIfEmpty(line)) {
                 tryWake(line);
             }
         }
+    }
+
+    /** No other thread may own the line. */
+    @GuardedBy("this")
+    private boolean endIfEmpty(Line line) {
+        if (line.waits.isEmpty()) {
+            lines.remove(line.id, line);
+        }
+        return line.waits.isEmpty();
     }
 
     private static SubRevision newestRecord(IndexEntry entry) {
@@ -494,7 +504,7 @@ public final class LockWaiters implements ChangeBatchListener {
         private void scan(ReadView view) {
             Scan scan;
             synchronized (LockWaiters.this) {
-                if (endIfEmpty()) {
+                if (endIfEmpty(this)) {
                     return;
                 }
                 scan = new Scan(waits.first().createRevision(), KNOWN_KEYS_PER_WAIT * waits.size());
@@ -528,7 +538,7 @@ public final class LockWaiters implements ChangeBatchListener {
                     due.add(waits.pollFirst());
                 }
                 forgetSurplusKeys();
-                mustResume = !endIfEmpty();
+                mustResume = !endIfEmpty(this);
                 if (mustResume
                         && blocker != null
                         && blocker.createRevision() < waits.first().createRevision()) {
@@ -563,20 +573,12 @@ public final class LockWaiters implements ChangeBatchListener {
             }
         }
 
-        /** The caller must hold the outer object's lock, and no other thread may own this line. */
-        private boolean endIfEmpty() {
-            if (waits.isEmpty()) {
-                lines.remove(id, this);
-            }
-            return waits.isEmpty();
-        }
-
         /** A slow step is the work of the contender whose turn comes next. */
         @Override
         @Nullable
         Executor worker() {
             synchronized (LockWaiters.this) {
-                return endIfEmpty() ? null : waits.first().worker;
+                return endIfEmpty(this) ? null : waits.first().worker;
             }
         }
 
@@ -587,7 +589,7 @@ public final class LockWaiters implements ChangeBatchListener {
                 all = List.copyOf(waits);
                 waits.clear();
                 tryWake(this);
-                endIfEmpty();
+                endIfEmpty(this);
             }
             all.forEach(wait -> wait.fail(failure));
         }

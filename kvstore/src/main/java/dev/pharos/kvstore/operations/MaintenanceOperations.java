@@ -58,7 +58,7 @@ public final class MaintenanceOperations {
 
     public StatusResponse status() {
         RaftStatus raft = member.status();
-        ClusterState cluster = member.applied().cluster().state();
+        ClusterState cluster = member.cluster();
         return StatusResponse.newBuilder()
                 .setHeader(member.header())
                 .setVersion(EtcdVersions.SERVER)
@@ -159,7 +159,7 @@ public final class MaintenanceOperations {
         if (!member.isLeader()) {
             throw new RequestRejectedException(EtcdError.NOT_LEADER);
         }
-        ClusterState cluster = member.applied().cluster().state();
+        ClusterState cluster = member.cluster();
         if (cluster.member(target).filter(MaintenanceOperations::mayLead).isEmpty()) {
             throw new RequestRejectedException(EtcdError.BAD_LEADER_TRANSFEREE);
         }

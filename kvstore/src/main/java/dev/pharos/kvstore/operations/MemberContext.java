@@ -5,6 +5,7 @@ import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Authorizer;
 import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.proposal.LinearizableReads;
 import dev.pharos.kvstore.proposal.Proposer;
@@ -25,18 +26,16 @@ public record MemberContext(
         Supplier<ReplicatedState> state,
         OperationListener listener) {
 
-    /** Creates a context without metrics. */
-    public MemberContext(
-            RaftNode<AppliedResult> node, Proposer proposer, LinearizableReads reads, Supplier<ReplicatedState> state) {
-        this(node, proposer, reads, state, OperationListener.NONE);
-    }
-
     public ReplicatedState applied() {
         return state.get();
     }
 
     public MvccStore store() {
         return applied().store();
+    }
+
+    public ClusterState cluster() {
+        return applied().cluster().state();
     }
 
     public AuthState auth() {

@@ -1,11 +1,11 @@
 package dev.pharos.kvstore.operations;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.MembershipChangeFactory;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.EtcdVersions;
+import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.lease.LeaseProposals;
 import dev.pharos.kvstore.lease.LeaseStore.RemainingTtl;
 import dev.pharos.kvstore.proposal.Proposer;
@@ -111,9 +111,7 @@ public final class MemberWrites implements LeaseProposals {
         if (EtcdVersions.isBelow(lowestVersion, MIN_VERSION_FOR_V3_REQUESTS)) {
             JsonObject json = new JsonObject();
             json.addProperty("name", name);
-            JsonArray urls = new JsonArray();
-            clientUrls.forEach(urls::add);
-            json.add("clientURLs", urls);
+            json.add("clientURLs", MemberJson.array(clientUrls));
             return putV2("/0/members/" + Long.toHexString(member) + "/attributes", json.toString());
         }
         return proposer.propose(command()

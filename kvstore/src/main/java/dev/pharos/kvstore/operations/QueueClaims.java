@@ -2,6 +2,7 @@ package dev.pharos.kvstore.operations;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.formats.internal.QueuePrefixes;
 import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.index.IndexCursor;
@@ -42,7 +43,6 @@ import java.util.function.Consumer;
  * of one member from choosing the same items.
  */
 public final class QueueClaims {
-    private static final int MAX_ITEMS = 32;
     private static final long MAX_WAIT_MILLIS = 100;
 
     /** These bound the work of one call on its event loop. */
@@ -54,13 +54,14 @@ public final class QueueClaims {
     /** The keys of the items whose claims are on their way through the log. */
     private final Set<Bytes> chosen = ConcurrentHashMap.newKeySet();
 
-    /** The calls that wait, in the order of their arrival, by the prefix of their items. Guarded by {@code this}. */
+    /** The calls that wait, in the order of their arrival, by the prefix of their items. */
+    @GuardedBy("this")
     private final Map<Bytes, Set<Call>> waiting = new HashMap<>();
 
     /**
      * Starts a call, whose permissions and lengths are checked. Completing the future ends a wait.
      *
-     *  @param loop the current thread, which runs all steps
+     * @param loop the current thread, which runs all steps
      */
     public CompletableFuture<ClaimResponse> claim(
             KvOperations kv, Principal principal, ClaimRequest request, ScheduledExecutorService loop) {
@@ -159,7 +160,7 @@ public final class QueueClaims {
 
         /** Takes the first free items, and never passes over one. Returns whether it has seen the end of the queue. */
         private boolean choose(ReadView view) {
-            long wanted = Math.min(Integer.toUnsignedLong(request.getCount()), MAX_ITEMS);
+            long wanted = Math.min(Integer.toUnsignedLong(request.getCount()), Multiplexing.MAX_CLAIM_ITEMS);
             long bytes = 0;
             int skipped = 0;
             IndexCursor item = view.cursor(items);

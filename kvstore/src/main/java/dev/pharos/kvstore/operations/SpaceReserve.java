@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.runtime.text.TerminalText;
@@ -55,13 +56,15 @@ final class SpaceReserve {
             .executor(Runnable::run)
             .build();
 
-    /** Guarded by {@code this}. */
+    @GuardedBy("this")
     private long nextLogNanos;
 
-    /** How much the store has lately grown. Guarded by {@code this}. */
+    /** How much the store has lately grown. */
+    @GuardedBy("this")
     private FadingSum growth;
 
-    /** The size at the last write; 0 before the first. Guarded by {@code this}. */
+    /** The size at the last write; 0 before the first. */
+    @GuardedBy("this")
     private long lastUsedBytes;
 
     /** What runs short, and how an operator gets more of it. */
@@ -149,12 +152,14 @@ final class SpaceReserve {
                         writer,
                         writers.get(writer, first -> new FadingSum(0, now)).plus(bytes, now)));
         if (hasLeases || isOwnUser(tenant) || writers.estimatedSize() > limits.size()) {
-            limits.forEach(
-                    (writer, limit) -> check(writer, requireNonNull(sums.get(writer)), usedBytes + bytes, limit));
+            for (Map.Entry<Writer, Double> limit : limits.entrySet()) {
+                check(limit.getKey(), requireNonNull(sums.get(limit.getKey())), usedBytes + bytes, limit.getValue());
+            }
         }
         writers.putAll(sums);
     }
 
+    @GuardedBy("this")
     private void check(Writer writer, FadingSum written, long after, double limit) {
         if (after <= limit * quotaBytes) {
             return;

@@ -105,7 +105,7 @@ public final class V2Operations {
     }
 
     private Optional<ClusterMember> memberWithoutV2() {
-        for (ClusterMember other : member.applied().cluster().state().members().values()) {
+        for (ClusterMember other : member.cluster().members().values()) {
             if (lacksV2.test(other.id())) {
                 return Optional.of(other);
             }

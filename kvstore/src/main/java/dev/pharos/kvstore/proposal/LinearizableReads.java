@@ -39,10 +39,6 @@ public final class LinearizableReads {
      */
     public record ReadCallbacks(Runnable onFailed, Runnable onSlow) {}
 
-    LinearizableReads(RaftNode<AppliedResult> node, long memberId) {
-        this(node, memberId, new ReadCallbacks(() -> {}, () -> {}));
-    }
-
     public LinearizableReads(RaftNode<AppliedResult> node, long memberId, ReadCallbacks callbacks) {
         this.callbacks = callbacks;
         this.node = node;

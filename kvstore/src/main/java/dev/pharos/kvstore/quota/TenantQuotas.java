@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.quota;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.formats.internal.Quota.Limit;
 import dev.pharos.formats.internal.Quota.Subject;
@@ -53,7 +54,7 @@ public final class TenantQuotas implements ChangeBatchListener {
     private final LongSupplier nanoClock;
     private volatile Accounts accounts = new Accounts(Map.of(), new PrefixMap<>());
 
-    /** Guarded by {@code this}, like the accounts' content. */
+    @GuardedBy("this")
     private long nextLogNanos;
 
     /** Owned by the thread that calls {@link #recount}. */
@@ -213,16 +214,17 @@ public final class TenantQuotas implements ChangeBatchListener {
 
     private synchronized void reserve(Map<QuotaAccount, Demand> demands, ReplicatedState now) {
         long nowNanos = nanoClock.getAsLong();
-        demands.forEach((account, demand) -> account.findExcess(demand, now, nowNanos)
-                .ifPresent(limit -> {
-                    if (nowNanos - nextLogNanos >= 0) {
-                        nextLogNanos = nowNanos + LOG_INTERVAL_NANOS;
-                        LOG.log(
-                                System.Logger.Level.WARNING,
-                                "refusing writes: " + account.quota().describeExcess(limit));
-                    }
-                    throw account.quota().exceeded(limit);
-                }));
+        for (Map.Entry<QuotaAccount, Demand> demand : demands.entrySet()) {
+            Optional<Limit> excess = demand.getKey().findExcess(demand.getValue(), now, nowNanos);
+            if (excess.isPresent()) {
+                Quota quota = demand.getKey().quota();
+                if (nowNanos - nextLogNanos >= 0) {
+                    nextLogNanos = nowNanos + LOG_INTERVAL_NANOS;
+                    LOG.log(System.Logger.Level.WARNING, "refusing writes: " + quota.describeExcess(excess.get()));
+                }
+                throw quota.exceeded(excess.get());
+            }
+        }
         demands.forEach((account, demand) -> {
             account.charge(demand, nowNanos);
             account.addPending(demand, 1);

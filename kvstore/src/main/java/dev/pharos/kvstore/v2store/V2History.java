@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.v2store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.v2store.V2Exception.Code;
 import java.util.Collection;
@@ -88,17 +89,23 @@ public final class V2History {
     /** All watchers of a key ask for the same event at about the same time. */
     private volatile @Nullable V2Event lastLoaded;
 
-    /** By their paths. Guarded by {@code this}, like the fields below. */
+    /** By their paths. */
+    @GuardedBy("this")
     private final NavigableMap<String, Set<Watch>> waiting = new TreeMap<>();
 
+    @GuardedBy("this")
     private long bytes;
+
+    @GuardedBy("this")
     private boolean isReplaced;
 
     V2History(RowReader rows, V2Rows.Counter counter, Collection<Entry> stored) {
         this.rows = rows;
         this.counter = counter;
         this.firstRetained = counter.isUsed() ? counter.firstEventIndex() : 0;
-        stored.forEach(this::add);
+        for (Entry entry : stored) {
+            add(entry);
+        }
     }
 
     /** The index of the last change. */
@@ -174,6 +181,7 @@ public final class V2History {
         return match;
     }
 
+    @GuardedBy("this")
     private void await(Watch watch) {
         if (isReplaced) {
             watch.onReady.run();
@@ -209,11 +217,13 @@ public final class V2History {
         }
     }
 
+    @GuardedBy("this")
     private void add(Entry entry) {
         entries.put(entry.index(), entry);
         bytes += entry.retainedBytes();
     }
 
+    @GuardedBy("this")
     private void wakeWatchesOf(V2Event event) {
         V2Path changed = event.node().path();
         for (V2Path path = changed; !path.equals(V2Path.ROOT); path = path.parent()) {

@@ -230,11 +230,6 @@ public final class V2Store {
         return isAuthEnabled;
     }
 
-    /** The index of the last published change. */
-    public long index() {
-        return publishedIndex;
-    }
-
     public V2History history() {
         return history;
     }

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.model.Event;
 import java.util.ArrayList;
@@ -7,14 +8,22 @@ import java.util.List;
 
 /**
  * A bounded queue that passes changes from the apply thread to the hub's thread. If the hub is too slow, the queue
- * drops its content and reports that; the hub then reads the events from the history. Guarded by its own lock.
+ * drops its content and reports that; the hub then reads the events from the history. Thread-safe.
  */
 final class ChangeBatchQueue {
     private final int maxEvents;
     private final long maxBytes;
+
+    @GuardedBy("this")
     private List<ChangeBatch> batches = new ArrayList<>();
+
+    @GuardedBy("this")
     private int events;
+
+    @GuardedBy("this")
     private long bytes;
+
+    @GuardedBy("this")
     private long lostThrough;
 
     ChangeBatchQueue(int maxEvents, long maxBytes) {
@@ -65,10 +74,7 @@ final class ChangeBatchQueue {
 
     synchronized PendingBatches drain() {
         PendingBatches pendingBatches = new PendingBatches(lostThrough, batches);
-        batches = new ArrayList<>();
-        events = 0;
-        bytes = 0;
-        lostThrough = 0;
+        discard(0);
         return pendingBatches;
     }
 }

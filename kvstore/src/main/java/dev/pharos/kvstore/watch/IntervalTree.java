@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of items that have a range
  */
-final class IntervalTree<T extends RangeItem> {
+final class IntervalTree<T extends IntervalTree.RangeItem> {
     private final RandomGenerator random;
     private @Nullable Node<T> root;
 
@@ -216,5 +216,10 @@ final class IntervalTree<T extends RangeItem> {
             }
             return items.get(0) == item ? null : items;
         }
+    }
+
+    /** An item with a key range that never changes. */
+    interface RangeItem {
+        KeyRange range();
     }
 }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Sends new events to synced watchers, one revision at a time. After a revision that goes to a crowd, those that are
- * waiting go with it, because a response costs much more than a further event in it. Owned by the hub's thread.
+ * Sends new events to synced watchers, one revision at a time. After a revision that goes to many watchers, the waiting
+ * ones go with it, because a response costs much more than a further event in it. Owned by the hub's thread.
  */
 final class SyncedDelivery {
-    private static final int CROWD = 256;
+    private static final int MIN_RANGES_TO_BATCH = 256;
 
     private final EventFeed feed;
     private final WatcherRegistry registry;
@@ -93,7 +93,7 @@ final class SyncedDelivery {
                 while (start < events.size() && events.get(start).revision() == last) {
                     collect(events.get(start++));
                 }
-            } while (matched.size() >= CROWD && start < events.size());
+            } while (matched.size() >= MIN_RANGES_TO_BATCH && start < events.size());
             send(first, last);
         }
         feed.setDispatched(span.through());

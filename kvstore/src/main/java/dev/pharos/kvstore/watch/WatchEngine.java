@@ -44,13 +44,16 @@ import java.util.random.RandomGenerator;
  * history.
  */
 final class WatchEngine {
+    private static final String TOO_MANY_ON_STREAM = "etcdserver: too many watchers on the stream";
+    private static final String TOO_MANY = "etcdserver: too many watchers on the member";
+
     private final OwnerThread owner = new OwnerThread("the watch engine");
     private final EventFeed feed;
     private final WatcherRegistry registry;
     private final EventSender sender;
     private final UnsyncedDelivery unsyncedDelivery;
     private final SyncedDelivery syncedDelivery;
-    private final WatcherRegistration registration;
+    private final WatchLimits limits;
     private final ProgressNotifier progress;
     private final WatchMetricsListener metrics;
     private long sentEvents;
@@ -65,7 +68,7 @@ final class WatchEngine {
         this.sender = new EventSender(options.fragmentBytes());
         this.unsyncedDelivery = new UnsyncedDelivery(feed, registry, sender);
         this.syncedDelivery = new SyncedDelivery(feed, registry, sender, unsyncedDelivery);
-        this.registration = new WatcherRegistration(feed, registry, unsyncedDelivery, options.limits());
+        this.limits = options.limits();
         this.progress = new ProgressNotifier(feed, random, options.progressInterval());
         this.metrics = metrics;
     }
@@ -79,24 +82,105 @@ final class WatchEngine {
 
     void create(WatchStreamState stream, WatchSpec spec) {
         owner.check();
-        if (!stream.closed) {
-            registration.create(stream, spec);
+        if (stream.closed) {
+            return;
         }
+        long current = feed.current();
+        Optional<String> rejection = rejectionReason(stream, spec);
+        if (rejection.isPresent()) {
+            stream.respond(WatchMessage.rejected(current, rejection.get()));
+            return;
+        }
+        long startRevision = spec.startRevision();
+        long compactRevision = feed.history.compactRevision();
+        if (startRevision > 0 && startRevision < compactRevision) {
+            long id = idOf(stream, spec);
+            stream.respond(WatchMessage.created(current, id), WatchMessage.compacted(id, compactRevision));
+            return;
+        }
+        WatchedRange range = registry.admit(stream, spec.range());
+        if (range == null) {
+            reject(
+                    stream,
+                    "etcdserver: too many watchers for the share of "
+                            + stream.options.memory().tenant());
+            return;
+        }
+        long id = idOf(stream, spec);
+        stream.mergeGroups(feed.dispatched());
+        Watcher watcher = new Watcher(id, range, stream.main, spec.flags());
+        registry.register(watcher);
+        assignGroup(watcher, startRevision, current);
+        registry.updateSlowWatchers(stream);
+        stream.respond(WatchMessage.created(current, id));
+    }
+
+    private static long idOf(WatchStreamState stream, WatchSpec spec) {
+        return spec.watchId() == 0 ? stream.nextWatchId() : spec.watchId();
+    }
+
+    private void assignGroup(Watcher watcher, long startRevision, long current) {
+        WatchStreamState stream = watcher.range.stream;
+        if (startRevision == 0) {
+            watcher.startAt(current + 1);
+        } else if (startRevision > current) {
+            watcher.startInFuture(startRevision);
+        } else {
+            watcher.startAt(startRevision);
+            if (startRevision < stream.mainPosition(feed.dispatched())) {
+                WatcherGroup group = new WatcherGroup(stream, startRevision);
+                group.members.add(watcher);
+                watcher.group = group;
+                stream.otherGroups.add(group);
+                unsyncedDelivery.enqueue(stream);
+            }
+        }
+    }
+
+    private Optional<String> rejectionReason(WatchStreamState stream, WatchSpec spec) {
+        if (spec.startRevision() < 0) {
+            return Optional.of(WatchCancelReason.NEGATIVE_START_REVISION.text());
+        }
+        if (spec.range().isEmpty()) {
+            return Optional.of(WatchCancelReason.EMPTY_RANGE.text());
+        }
+        if (spec.watchId() != 0 && stream.watchers.containsKey(spec.watchId())) {
+            return Optional.of(WatchCancelReason.DUPLICATE_WATCH_ID.text());
+        }
+        if (stream.watchers.size() >= limits.watchersPerStream()) {
+            return Optional.of(TOO_MANY_ON_STREAM);
+        }
+        for (Quota quota : stream.options.quotas().apply(spec.range().key())) {
+            if (registry.watchersOf(quota.subject()) >= quota.limit(Quota.Limit.WATCHES)) {
+                return Optional.of(quota.describeExcess(Quota.Limit.WATCHES));
+            }
+        }
+        return registry.watchers() >= limits.watchers() ? Optional.of(TOO_MANY) : Optional.empty();
     }
 
     /** Rejects a request to create a watch. */
     void reject(WatchStreamState stream, String reason) {
         owner.check();
         if (!stream.closed) {
-            registration.reject(stream, reason);
+            stream.respond(WatchMessage.rejected(feed.current(), reason));
         }
     }
 
-    void cancel(WatchStreamState stream, long watchId) {
+    /** Cancels a watcher. Like etcd, it doesn't respond if the id is unknown. */
+    void cancel(WatchStreamState stream, long id) {
         owner.check();
-        if (!stream.closed) {
-            registration.cancel(stream, watchId);
+        if (stream.closed) {
+            return;
         }
+        Watcher watcher = stream.watchers.get(id);
+        if (watcher == null) {
+            stream.sink.requestDone();
+            return;
+        }
+        registry.remove(watcher);
+        stream.mergeGroups(feed.dispatched());
+        registry.updateSlowWatchers(stream);
+        stream.respond(WatchMessage.canceled(feed.current(), id));
     }
 
     void requestProgress(WatchStreamState stream) {
@@ -234,114 +318,5 @@ final class WatchEngine {
     /** Returns the current values of the gauges. */
     Gauges gauges() {
         return registry.gauges(feed.recent.eventsAfter(feed.dispatched()));
-    }
-
-    /** Creates and cancels watchers. Owned by the hub's thread. */
-    private static final class WatcherRegistration {
-        private static final String TOO_MANY_ON_STREAM = "etcdserver: too many watchers on the stream";
-        private static final String TOO_MANY = "etcdserver: too many watchers on the member";
-
-        private final EventFeed feed;
-        private final WatcherRegistry registry;
-        private final UnsyncedDelivery unsynced;
-        private final WatchLimits limits;
-
-        WatcherRegistration(EventFeed feed, WatcherRegistry registry, UnsyncedDelivery unsynced, WatchLimits limits) {
-            this.feed = feed;
-            this.registry = registry;
-            this.unsynced = unsynced;
-            this.limits = limits;
-        }
-
-        void create(WatchStreamState stream, WatchSpec spec) {
-            long current = feed.current();
-            Optional<String> rejection = rejectionReason(stream, spec);
-            if (rejection.isPresent()) {
-                stream.respond(WatchMessage.rejected(current, rejection.get()));
-                return;
-            }
-            long startRevision = spec.startRevision();
-            long compactRevision = feed.history.compactRevision();
-            if (startRevision > 0 && startRevision < compactRevision) {
-                long id = idOf(stream, spec);
-                stream.respond(WatchMessage.created(current, id), WatchMessage.compacted(id, compactRevision));
-                return;
-            }
-            WatchedRange range = registry.admit(stream, spec.range());
-            if (range == null) {
-                reject(
-                        stream,
-                        "etcdserver: too many watchers for the share of "
-                                + stream.options.memory().tenant());
-                return;
-            }
-            long id = idOf(stream, spec);
-            stream.mergeGroups(feed.dispatched());
-            Watcher watcher = new Watcher(id, range, stream.main, spec.flags());
-            registry.register(watcher);
-            assignGroup(watcher, startRevision, current);
-            registry.updateSlowWatchers(stream);
-            stream.respond(WatchMessage.created(current, id));
-        }
-
-        private static long idOf(WatchStreamState stream, WatchSpec spec) {
-            return spec.watchId() == 0 ? stream.nextWatchId() : spec.watchId();
-        }
-
-        private void assignGroup(Watcher watcher, long startRevision, long current) {
-            WatchStreamState stream = watcher.range.stream;
-            if (startRevision == 0) {
-                watcher.startAt(current + 1);
-            } else if (startRevision > current) {
-                watcher.startInFuture(startRevision);
-            } else {
-                watcher.startAt(startRevision);
-                if (startRevision < stream.mainPosition(feed.dispatched())) {
-                    WatcherGroup group = new WatcherGroup(stream, startRevision);
-                    group.members.add(watcher);
-                    watcher.group = group;
-                    stream.otherGroups.add(group);
-                    unsynced.enqueue(stream);
-                }
-            }
-        }
-
-        private Optional<String> rejectionReason(WatchStreamState stream, WatchSpec spec) {
-            if (spec.startRevision() < 0) {
-                return Optional.of(WatchCancelReason.NEGATIVE_START_REVISION.text());
-            }
-            if (spec.range().isEmpty()) {
-                return Optional.of(WatchCancelReason.EMPTY_RANGE.text());
-            }
-            if (spec.watchId() != 0 && stream.watchers.containsKey(spec.watchId())) {
-                return Optional.of(WatchCancelReason.DUPLICATE_WATCH_ID.text());
-            }
-            if (stream.watchers.size() >= limits.watchersPerStream()) {
-                return Optional.of(TOO_MANY_ON_STREAM);
-            }
-            for (Quota quota : stream.options.quotas().apply(spec.range().key())) {
-                if (registry.watchersOf(quota.subject()) >= quota.limit(Quota.Limit.WATCHES)) {
-                    return Optional.of(quota.describeExcess(Quota.Limit.WATCHES));
-                }
-            }
-            return registry.watchers() >= limits.watchers() ? Optional.of(TOO_MANY) : Optional.empty();
-        }
-
-        /** Cancels a watcher. Like etcd, it doesn't respond if the id is unknown. */
-        void cancel(WatchStreamState stream, long id) {
-            Watcher watcher = stream.watchers.get(id);
-            if (watcher == null) {
-                stream.sink.requestDone();
-                return;
-            }
-            registry.remove(watcher);
-            stream.mergeGroups(feed.dispatched());
-            registry.updateSlowWatchers(stream);
-            stream.respond(WatchMessage.canceled(feed.current(), id));
-        }
-
-        void reject(WatchStreamState stream, String reason) {
-            stream.respond(WatchMessage.rejected(feed.current(), reason));
-        }
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.watch;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.model.ChangeBatch.ChangeBatchListener;
@@ -20,8 +22,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -29,6 +29,17 @@ import java.util.random.RandomGenerator;
 
 /**
  * Serves all watches of a member on one thread (etcd: watchableStore). Thread-safe; only {@link #close} blocks.
+ *
+ * <pre>
+ *  apply thread ---> [change queue] --+
+ *  RPC threads  ---> [task queue] ----+---> watch-hub: WatchEngine ---> WatchSink of each stream
+ *                        ^                       |
+ *                        +---- watch-history <---+  (older events, previous pairs)
+ * </pre>
+ *
+ * <p>The thread {@code watch-hub} owns all watchers, so the {@link WatchEngine} needs no locks, and {@code
+ * watch-history} reads from disk for it. The apply thread never waits for either: if the change queue is full, it is
+ * dropped, because the history has the same events.
  *
  * <p>Create the hub and register it for changes before anything is written that {@code history.revision()} doesn't
  * include. If it misses changes anyway, it notices the gap with the next change and reads them from the history.
@@ -92,7 +103,7 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
         }
         WatchStreamHandle stream = new WatchStreamHandle(this, options.limits().pendingRequests());
         long now = context.nanoClock().getAsLong();
-        if (!tasks.put(to -> stream.open(to, sink, streamOptions, now))) {
+        if (!tasks.put(target -> stream.open(target, sink, streamOptions, now))) {
             streams.decrementAndGet();
             throw new RequestRejectedException(EtcdError.STOPPED);
         }
@@ -125,7 +136,7 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
 
     /** Completes with whether a range with this key is watched, or its watcher may be reconnecting. */
     public CompletableFuture<Boolean> isWatched(Bytes key) {
-        return ask(to -> context.nanoClock().getAsLong() - returnedAt < 0 || to.isWatched(key));
+        return ask(target -> context.nanoClock().getAsLong() - returnedAt < 0 || target.isWatched(key));
     }
 
     /** Completes with the watches of all streams, on the hub's thread. */
@@ -135,12 +146,12 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
 
     /** Completes with the number of watches that count against a quota. */
     public CompletableFuture<Integer> countWatches(Quota.Subject subject) {
-        return ask(to -> to.watchersOf(subject));
+        return ask(target -> target.watchersOf(subject));
     }
 
     private <T> CompletableFuture<T> ask(Function<WatchEngine, T> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        if (!tasks.put(to -> answer.complete(question.apply(to)))) {
+        if (!tasks.put(target -> answer.complete(question.apply(target)))) {
             answer.completeExceptionally(new RequestRejectedException(EtcdError.STOPPED));
         }
         return answer;
@@ -148,12 +159,7 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
 
     /** Ends all open streams. New ones can still be opened. */
     public void endAll(EtcdError why) {
-        post(to -> to.endAll(why));
-    }
-
-    /** Makes the hub check the clock. Only needed for clocks that don't advance by themselves. */
-    public void tick() {
-        tasks.wake();
+        post(target -> target.endAll(why));
     }
 
     void post(Consumer<WatchEngine> task) {
@@ -202,7 +208,7 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
         long now = context.nanoClock().getAsLong();
         long toDeadline =
                 engine.nextDeadline().isPresent() ? engine.nextDeadline().getAsLong() - now : Long.MAX_VALUE;
-        return WatchTaskQueue.timeout(more, toDeadline);
+        return more ? 0 : Math.min(Math.max(toDeadline, 0), TimeUnit.HOURS.toNanos(1));
     }
 
     private void endStreams() {
@@ -233,7 +239,7 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
     }
 
     private void postToHub(Runnable answer) {
-        tasks.put(to -> answer.run());
+        tasks.put(target -> answer.run());
     }
 
     private void fail(Throwable failure) {
@@ -252,17 +258,7 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
         if (Thread.currentThread() == thread) {
             return;
         }
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException interruption) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.joinUninterruptibly(thread);
     }
 
     /**
@@ -290,88 +286,58 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
     /**
      * The queue of tasks for the hub's thread. Bounded by its producers: each stream has a limited number of pending
      * requests, one notification that it is ready and one that it is closed, and the history has at most two results.
-     * Guarded by its own lock.
      */
     private static final class WatchTaskQueue {
-        private final ReentrantLock lock = new ReentrantLock();
-        private final Condition notEmpty = lock.newCondition();
+        @GuardedBy("this")
         private final ArrayDeque<Consumer<WatchEngine>> tasks = new ArrayDeque<>();
+
+        @GuardedBy("this")
         private boolean woken;
+
+        @GuardedBy("this")
         private boolean closed;
 
         /** Adds a task. Returns false if the queue is closed. */
-        boolean put(Consumer<WatchEngine> task) {
-            lock.lock();
-            try {
-                if (closed) {
-                    return false;
-                }
-                tasks.add(task);
-                notEmpty.signal();
-                return true;
-            } finally {
-                lock.unlock();
+        synchronized boolean put(Consumer<WatchEngine> task) {
+            if (closed) {
+                return false;
             }
+            tasks.add(task);
+            notifyAll();
+            return true;
         }
 
         /** Makes {@link #take} return even if there is no task. */
-        void wake() {
-            lock.lock();
-            try {
-                woken = true;
-                notEmpty.signal();
-            } finally {
-                lock.unlock();
-            }
+        synchronized void wake() {
+            woken = true;
+            notifyAll();
         }
 
         /** Waits for tasks until the timeout. */
-        List<Consumer<WatchEngine>> take(long timeoutNanos) throws InterruptedException {
-            lock.lockInterruptibly();
-            try {
-                long remaining = timeoutNanos;
-                while (tasks.isEmpty() && !woken && !closed && remaining > 0) {
-                    remaining = notEmpty.awaitNanos(remaining);
-                }
-                woken = false;
-                return drain();
-            } finally {
-                lock.unlock();
+        synchronized List<Consumer<WatchEngine>> take(long timeoutNanos) throws InterruptedException {
+            long deadline = System.nanoTime() + timeoutNanos;
+            long remaining = timeoutNanos;
+            while (tasks.isEmpty() && !woken && !closed && remaining > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, remaining);
+                remaining = deadline - System.nanoTime();
             }
+            woken = false;
+            return drain();
         }
 
-        List<Consumer<WatchEngine>> drain() {
-            lock.lock();
-            try {
-                List<Consumer<WatchEngine>> taken = new ArrayList<>(tasks);
-                tasks.clear();
-                return taken;
-            } finally {
-                lock.unlock();
-            }
+        synchronized List<Consumer<WatchEngine>> drain() {
+            List<Consumer<WatchEngine>> taken = new ArrayList<>(tasks);
+            tasks.clear();
+            return taken;
         }
 
-        boolean isClosed() {
-            lock.lock();
-            try {
-                return closed;
-            } finally {
-                lock.unlock();
-            }
+        synchronized boolean isClosed() {
+            return closed;
         }
 
-        void close() {
-            lock.lock();
-            try {
-                closed = true;
-                notEmpty.signalAll();
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        static long timeout(boolean moreToDo, long nanosToDeadline) {
-            return moreToDo ? 0 : Math.min(Math.max(nanosToDeadline, 0), TimeUnit.HOURS.toNanos(1));
+        synchronized void close() {
+            closed = true;
+            notifyAll();
         }
     }
 
@@ -385,18 +351,12 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
 
     /** Receives watch metrics when they change. Called on the hub's thread; must not block. */
     public interface WatchMetricsListener {
-        WatchMetricsListener NONE = new WatchMetricsListener() {
-            @Override
-            public void eventsSent(long more) {}
-
-            @Override
-            public void gauges(Gauges now) {}
-        };
+        WatchMetricsListener NONE = new WatchMetricsListener() {};
 
         /** Events were sent; each one counts once per watcher. */
-        void eventsSent(long more);
+        default void eventsSent(long more) {}
 
-        void gauges(Gauges now);
+        default void gauges(Gauges now) {}
 
         /**
          * The current number of streams, watchers and events.

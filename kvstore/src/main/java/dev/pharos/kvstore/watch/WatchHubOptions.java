@@ -87,16 +87,8 @@ public record WatchHubOptions(
         return new WatchHubOptions(recentBytes, revisionBytes, bytes, readLimit, progressInterval, limits);
     }
 
-    WatchHubOptions withReadLimit(ReadLimit other) {
-        return new WatchHubOptions(recentBytes, revisionBytes, fragmentBytes, other, progressInterval, limits);
-    }
-
     public WatchHubOptions withProgressInterval(Duration interval) {
         return new WatchHubOptions(recentBytes, revisionBytes, fragmentBytes, readLimit, interval, limits);
-    }
-
-    WatchHubOptions withLimits(WatchLimits other) {
-        return new WatchHubOptions(recentBytes, revisionBytes, fragmentBytes, readLimit, progressInterval, other);
     }
 
     /**

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 
@@ -91,19 +90,19 @@ public record WatchMessage(
     }
 
     public void writeTo(CodedOutputStream out, ResponseOrigin origin) throws IOException {
-        writeHead(out, origin);
+        out.writeTag(HEADER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        out.writeUInt32NoTag(origin.headerSize(revision));
+        origin.writeHeader(out, revision);
+        ResponseOrigin.writeUnsigned(out, WATCH_ID, watchId);
+        ResponseOrigin.writeUnsigned(out, CREATED, isCreated() ? 1 : 0);
+        ResponseOrigin.writeUnsigned(out, CANCELED, isCanceled() ? 1 : 0);
+        ResponseOrigin.writeUnsigned(out, COMPACT_REVISION, compactRevision);
+        if (!cancelReason.isEmpty()) {
+            out.writeString(CANCEL_REASON, cancelReason);
+        }
+        ResponseOrigin.writeUnsigned(out, FRAGMENT, isFragment() ? 1 : 0);
         for (ByteString element : events.elements()) {
             out.writeRawBytes(element);
-        }
-    }
-
-    /** Copies only the header of about fifty bytes; the events are written without a copy. */
-    void writeTo(OutputStream out, ResponseOrigin origin) throws IOException {
-        byte[] head = new byte[headSize(origin)];
-        writeHead(CodedOutputStream.newInstance(head), origin);
-        out.write(head);
-        for (ByteString element : events.elements()) {
-            element.writeTo(out);
         }
     }
 
@@ -128,20 +127,6 @@ public record WatchMessage(
                 + ResponseOrigin.unsignedSize(COMPACT_REVISION, compactRevision)
                 + (cancelReason.isEmpty() ? 0 : CodedOutputStream.computeStringSize(CANCEL_REASON, cancelReason))
                 + ResponseOrigin.unsignedSize(FRAGMENT, isFragment() ? 1 : 0);
-    }
-
-    private void writeHead(CodedOutputStream out, ResponseOrigin origin) throws IOException {
-        out.writeTag(HEADER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-        out.writeUInt32NoTag(origin.headerSize(revision));
-        origin.writeHeader(out, revision);
-        ResponseOrigin.writeUnsigned(out, WATCH_ID, watchId);
-        ResponseOrigin.writeUnsigned(out, CREATED, isCreated() ? 1 : 0);
-        ResponseOrigin.writeUnsigned(out, CANCELED, isCanceled() ? 1 : 0);
-        ResponseOrigin.writeUnsigned(out, COMPACT_REVISION, compactRevision);
-        if (!cancelReason.isEmpty()) {
-            out.writeString(CANCEL_REASON, cancelReason);
-        }
-        ResponseOrigin.writeUnsigned(out, FRAGMENT, isFragment() ? 1 : 0);
     }
 
     /**

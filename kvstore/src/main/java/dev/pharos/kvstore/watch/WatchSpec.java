@@ -25,25 +25,25 @@ public record WatchSpec(long watchId, KeyRange range, long startRevision, Set<Wa
 
     /** Converts a request. Like etcd, it ignores unknown filters. */
     public static WatchSpec from(WatchCreateRequest request) {
-        Set<WatchFlag> wishes = EnumSet.noneOf(WatchFlag.class);
+        Set<WatchFlag> flags = EnumSet.noneOf(WatchFlag.class);
         for (WatchCreateRequest.FilterType filter : request.getFiltersList()) {
             switch (filter) {
-                case NOPUT -> wishes.add(WatchFlag.NO_PUT);
-                case NODELETE -> wishes.add(WatchFlag.NO_DELETE);
+                case NOPUT -> flags.add(WatchFlag.NO_PUT);
+                case NODELETE -> flags.add(WatchFlag.NO_DELETE);
                 case UNRECOGNIZED -> {}
             }
         }
         if (request.getPrevKv()) {
-            wishes.add(WatchFlag.PREVIOUS);
+            flags.add(WatchFlag.PREVIOUS);
         }
         if (request.getProgressNotify()) {
-            wishes.add(WatchFlag.PROGRESS);
+            flags.add(WatchFlag.PROGRESS);
         }
         if (request.getFragment()) {
-            wishes.add(WatchFlag.FRAGMENT);
+            flags.add(WatchFlag.FRAGMENT);
         }
         KeyRange range = KeyRange.from(request.getKey(), request.getRangeEnd());
-        return new WatchSpec(request.getWatchId(), range, request.getStartRevision(), wishes);
+        return new WatchSpec(request.getWatchId(), range, request.getStartRevision(), flags);
     }
 
     /** The optional flags of a watch request. */

@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.watch;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.watch.IntervalTree.RangeItem;
 import dev.pharos.kvstore.watch.WatchMessage.EncodedEvents;
 import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import dev.pharos.wire.value.KeyRange;

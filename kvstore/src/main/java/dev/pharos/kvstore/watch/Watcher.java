@@ -33,12 +33,12 @@ final class Watcher {
 
     private int flags;
 
-    Watcher(long id, WatchedRange range, WatcherGroup group, Set<WatchFlag> wishes) {
+    Watcher(long id, WatchedRange range, WatcherGroup group, Set<WatchFlag> requested) {
         this.id = id;
         this.range = range;
         this.group = group;
-        for (WatchFlag wish : wishes) {
-            flags |= bit(wish);
+        for (WatchFlag flag : requested) {
+            flags |= bit(flag);
         }
     }
 
@@ -65,8 +65,8 @@ final class Watcher {
         group = other;
     }
 
-    private static int bit(WatchFlag wish) {
-        return switch (wish) {
+    private static int bit(WatchFlag flag) {
+        return switch (flag) {
             case NO_PUT -> 1;
             case NO_DELETE -> 1 << 1;
             case PREVIOUS -> 1 << 2;
@@ -75,8 +75,8 @@ final class Watcher {
         };
     }
 
-    boolean has(WatchFlag wish) {
-        return (flags & bit(wish)) != 0;
+    boolean has(WatchFlag flag) {
+        return (flags & bit(flag)) != 0;
     }
 
     /** Watchers with the same selector get the same encoding of each event. */

@@ -3,6 +3,7 @@ package dev.pharos.kvstore.watch;
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.model.PrefixMap;
 import dev.pharos.kvstore.watch.IntervalTree.CompactLists;
+import dev.pharos.kvstore.watch.IntervalTree.RangeItem;
 import dev.pharos.kvstore.watch.WatchHub.OpenWatches;
 import dev.pharos.kvstore.watch.WatchHub.WatchMetricsListener;
 import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions;

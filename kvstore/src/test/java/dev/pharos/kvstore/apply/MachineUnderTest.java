@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.apply;
 
 import dev.pharos.kvstore.alarm.AlarmStore;
+import dev.pharos.kvstore.apply.AppliedStateReader.LoadedState;
 import dev.pharos.kvstore.apply.KvStateMachine.Listeners;
 import dev.pharos.kvstore.auth.AuthStore;
 import dev.pharos.kvstore.backend.Backend;
@@ -99,7 +100,11 @@ final class MachineUnderTest implements AutoCloseable {
                 new AuthStore(stored.auth(), rows),
                 v2,
                 new ResponseHeaderFactory(CLUSTER, MEMBER));
-        machine = new KvStateMachine(parts, rows, stored.applied(), new Listeners(commits::add, terms::add));
+        machine = new KvStateMachine(
+                new LoadedState(parts, rows, stored.applied()),
+                SnapshotInstaller.NONE,
+                new Listeners(commits::add, terms::add),
+                MembershipRules.defaults());
     }
 
     ReplicatedState parts() {

@@ -132,9 +132,9 @@ class V2StoreTest {
             assertThat(nodes(store()))
                     .isNotEmpty()
                     .isEqualTo(nodes(other.parts().v2()));
-            assertThat(store().index())
+            assertThat(store().history().index())
                     .isGreaterThan(1000)
-                    .isEqualTo(other.parts().v2().index());
+                    .isEqualTo(other.parts().v2().history().index());
         }
     }
 
@@ -147,11 +147,11 @@ class V2StoreTest {
                 request("DELETE", "/big").setRecursive(true),
                 request("PUT", "/big/7").setPrevExist(false),
                 request("PUT", "/big/8").setPrevExist(true));
-        long index = store().index();
+        long index = store().history().index();
         apply(sync(TIME + 3000));
 
         assertThat(keys()).containsExactly("/big", "/big/7", "/big.", "/big0");
-        assertThat(store().index()).isEqualTo(index);
+        assertThat(store().history().index()).isEqualTo(index);
         assertThat(store().mayHaveExpiredNodes(TIME + 5000)).isFalse();
     }
 
@@ -159,12 +159,12 @@ class V2StoreTest {
     void keys_in_an_expired_directory_do_not_expire_again() {
         putKeys("/big/", 1500, TIME + 1);
         apply(request("PUT", "/big").setPrevExist(true).setExpiration(TIME));
-        long index = store().index();
+        long index = store().history().index();
 
         apply(sync(TIME + 2000));
 
         assertThat(keys()).isEmpty();
-        assertThat(store().index()).isEqualTo(index + 1);
+        assertThat(store().history().index()).isEqualTo(index + 1);
     }
 
     @Test
@@ -203,7 +203,7 @@ class V2StoreTest {
         String value = "v".repeat(1 << 20);
         IntStream.range(0, 40).forEach(i -> apply(request("PUT", "/k").setVal(value)));
         machine.restart();
-        long last = store().index();
+        long last = store().history().index();
 
         store().history().requireAvailable(last - 30);
         assertThatThrownBy(() -> store().history().requireAvailable(last - 31)).isInstanceOf(V2Exception.class);
@@ -222,7 +222,7 @@ class V2StoreTest {
             assertThat(store().get(key).node().value().toStringUtf8()).isEqualTo(value);
         }
         apply(request("PUT", "/other"));
-        assertThat(store().get(key).index()).isEqualTo(store().index());
+        assertThat(store().get(key).index()).isEqualTo(store().history().index());
 
         apply(request("DELETE", "/dir").setRecursive(true));
 
@@ -278,7 +278,7 @@ class V2StoreTest {
         putKeys("/k", 1100, TIME);
         machine.restart();
         V2History history = store().history();
-        long oldest = store().index() - 999;
+        long oldest = store().history().index() - 999;
 
         history.requireAvailable(oldest);
         V2Event event = history.poll(new V2History.Watch(V2Path.KEYS, Scope.DESCENDANTS, oldest, () -> {}))
@@ -333,13 +333,13 @@ class V2StoreTest {
     void before_the_first_write_the_index_follows_from_the_members_alone() {
         String moved = MemberJson.write(ClusterMember.voter(MachineUnderTest.MEMBER, List.of("http://other:2380")));
         apply(Request.newBuilder().setMethod("PUT").setPath("/0/version").setVal("3.6.0"));
-        long index = store().index();
+        long index = store().history().index();
 
         machine.change(StepKind.UPDATE, MachineUnderTest.MEMBER, moved);
-        assertThat(store().index()).isEqualTo(index);
+        assertThat(store().history().index()).isEqualTo(index);
 
         apply(request("PUT", "/k"));
         machine.change(StepKind.UPDATE, MachineUnderTest.MEMBER, moved.replace("other", "third"));
-        assertThat(store().index()).isEqualTo(index + 2);
+        assertThat(store().history().index()).isEqualTo(index + 2);
     }
 }

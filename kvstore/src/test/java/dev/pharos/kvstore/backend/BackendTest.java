@@ -142,16 +142,12 @@ final class BackendTest {
     }
 
     @Test
-    void flushed_and_unflushed_values_can_be_distinguished() {
+    void an_unflushed_value_hides_the_flushed_one_also_after_a_rewrite() {
         try (Backend backend = open()) {
             put(backend, ColumnFamily.META, KEY, 1);
             backend.flush();
             put(backend, ColumnFamily.META, KEY, 2);
-            assertThat(backend.getFlushed(ColumnFamily.META, KEY)).containsExactly(1);
             assertThat(backend.get(ColumnFamily.META, KEY)).containsExactly(2);
-            assertThat(backend.diskBytes()).isPositive();
-            assertThat(backend.memtableBytes()).isPositive();
-            assertThat(backend.memoryBytes()).isPositive();
             backend.compactFully();
             assertThat(backend.get(ColumnFamily.META, KEY)).containsExactly(2);
         }

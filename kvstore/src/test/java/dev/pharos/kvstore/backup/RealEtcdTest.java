@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.pharos.kvstore.backend.ColumnFamily;
-import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
+import dev.pharos.kvstore.bbolt.BoltTestFiles;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.raft.model.Membership;
@@ -45,7 +45,7 @@ class RealEtcdTest {
     }
 
     private void save(FilledStore store) {
-        SnapshotFileDigest.appendDigest(store.backup(snapshot));
+        BoltTestFiles.appendDigest(store.backup(snapshot));
     }
 
     private static JsonObject json(String text) {

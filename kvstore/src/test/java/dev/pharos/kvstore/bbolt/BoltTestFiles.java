@@ -7,10 +7,13 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.List;
 
 /** Writes database files for tests and compares their content. */
-final class BoltTestFiles {
+public final class BoltTestFiles {
     private BoltTestFiles() {}
 
     static Path write(Path file, BoltDatabaseWriter plan) {
@@ -72,5 +75,17 @@ final class BoltTestFiles {
             }
         }
         return rows;
+    }
+
+    /** Appends the digest to a database file that has none. */
+    public static void appendDigest(Path file) {
+        try {
+            Files.write(
+                    file,
+                    MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(file)),
+                    StandardOpenOption.APPEND);
+        } catch (IOException | NoSuchAlgorithmException failed) {
+            throw new IllegalStateException(failed);
+        }
     }
 }

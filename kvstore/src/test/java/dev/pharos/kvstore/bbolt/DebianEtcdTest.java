@@ -170,7 +170,7 @@ class DebianEtcdTest {
         try (BoltDatabase db = BoltDatabase.open(saved)) {
             BoltDatabaseWriter plan = BoltDatabaseWriter.of(db.buckets());
             BoltTestFiles.writeSnapshot(copy, plan);
-            assertThat(copy).hasSize(SnapshotFileDigest.sizeBytes(plan));
+            assertThat(copy).hasSize(plan.sizeBytes() + SnapshotFileDigest.DIGEST_BYTES);
         }
         return copy;
     }

@@ -25,7 +25,7 @@ class SnapshotFileDigestTest {
     @Test
     void a_snapshot_is_the_file_and_its_digest() throws IOException {
         Path snapshot = BoltTestFiles.writeSnapshot(folder.resolve("snapshot"), plan);
-        assertThat(snapshot).hasSize(SnapshotFileDigest.sizeBytes(plan));
+        assertThat(snapshot).hasSize(plan.sizeBytes() + SnapshotFileDigest.DIGEST_BYTES);
         assertThat(Files.size(snapshot) % 512).isEqualTo(32);
         SnapshotFileDigest.verify(snapshot);
         BoltTestFiles.assertHolds(snapshot, buckets);
@@ -35,10 +35,9 @@ class SnapshotFileDigestTest {
     void the_digest_can_be_appended_to_a_received_file() {
         Path file = BoltTestFiles.write(folder.resolve("db"), plan);
         assertThat(SnapshotFileDigest.hasDigest(file)).isFalse();
-        SnapshotFileDigest.appendDigest(file);
+        BoltTestFiles.appendDigest(file);
         assertThat(SnapshotFileDigest.hasDigest(file)).isTrue();
         assertThat(file).hasSameBinaryContentAs(BoltTestFiles.writeSnapshot(folder.resolve("snapshot"), plan));
-        assertThatThrownBy(() -> SnapshotFileDigest.appendDigest(file)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test

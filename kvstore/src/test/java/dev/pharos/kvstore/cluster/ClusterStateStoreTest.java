@@ -40,8 +40,8 @@ class ClusterStateStoreTest {
         book.put(ClusterMember.voter(2, List.of("http://a:1")));
 
         assertThat(book.state().sorted()).extracting(ClusterMember::id).containsExactly(2L, -1L);
-        assertThat(book.state().hasPeerUrl("http://c:1")).isTrue();
-        assertThat(book.state().hasPeerUrl("http://d:1")).isFalse();
+        assertThat(book.state().isPeerUrlTaken(List.of("http://c:1"), 0)).isTrue();
+        assertThat(book.state().isPeerUrlTaken(List.of("http://d:1"), 0)).isFalse();
     }
 
     @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backup.FilledStore;
 import dev.pharos.kvstore.backup.RealEtcd;
-import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
+import dev.pharos.kvstore.bbolt.BoltTestFiles;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.datadir.DataDirContent.OfEtcd;
 import dev.pharos.kvstore.datadir.DataDirContent.Ours;
@@ -132,7 +132,7 @@ class RealRestoreTest {
                 .cluster("3.6.0", ClusterMember.voter(7, List.of("http://127.0.0.1:7")))
                 .grant(4)
                 .change(new Random(21), 150)) {
-            SnapshotFileDigest.appendDigest(source.backup(snapshot));
+            BoltTestFiles.appendDigest(source.backup(snapshot));
             RealEtcd.restore(snapshot, data, peerUrl);
             try (FilledStore imported = ImportedMember.start(dir())) {
                 assertThat(imported.everything()).isEqualTo(source.everything());

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the invariants of a B+tree. */
@@ -126,9 +127,9 @@ final class IndexInvariants {
         int bytes = leaf.prefix() + leaf.count() * LeafNode.SLOT;
         for (int i = 0; i < leaf.count(); i++) {
             byte[] key = leaf.key(i);
-            require(previous == null || KeyBytes.compare(previous, key) < 0, "order");
-            require(from == null || KeyBytes.compare(from, key) <= 0, "left separator");
-            require(to == null || KeyBytes.compare(key, to) < 0, "right separator");
+            require(previous == null || Arrays.compareUnsigned(previous, key) < 0, "order");
+            require(from == null || Arrays.compareUnsigned(from, key) <= 0, "left separator");
+            require(to == null || Arrays.compareUnsigned(key, to) < 0, "right separator");
             require(leaf.find(key) == i, "search");
             require(leaf.liveBelow(i) == live, "live keys before an entry");
             live += leaf.isLive(i) ? 1 : 0;

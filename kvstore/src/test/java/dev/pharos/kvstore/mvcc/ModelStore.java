@@ -214,7 +214,7 @@ final class ModelStore {
     long bytes() {
         return stored().stream()
                 .mapToLong(event ->
-                        HistoryRow.storageBytes(event.kind(), row(event).value()))
+                        KeyBucketRow.storageBytes(event.kind(), row(event).value()))
                 .sum();
     }
 

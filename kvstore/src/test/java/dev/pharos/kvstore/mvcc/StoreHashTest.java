@@ -1,19 +1,15 @@
 package dev.pharos.kvstore.mvcc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,29 +69,5 @@ final class StoreHashTest {
             expected.end();
         }
         store.publish();
-    }
-
-    @Test
-    void the_hash_of_the_store_covers_all_buckets_by_name() {
-        try (StoreUnderTest tested = new StoreUnderTest(folder, StoreOptions.defaults())) {
-            MvccStore store = tested.store();
-            store.stage(ColumnFamily.LEASE, new byte[] {1}, new byte[] {2});
-            store.stage(ColumnFamily.AUTH, new byte[] {3}, new byte[] {4});
-            change(store, new Random(5));
-            CRC32C crc = new CRC32C();
-            crc.update("alarmauth".getBytes(UTF_8));
-            crc.update(new byte[] {3, 4});
-            crc.update("authRolesauthUsersclusterkey".getBytes(UTF_8));
-            model.events().forEach(event -> {
-                crc.update(ModelStore.row(event).key().toByteArray());
-                crc.update(ModelStore.row(event).value().toByteArray());
-            });
-            crc.update("lease".getBytes(UTF_8));
-            crc.update(new byte[] {1, 2});
-            crc.update("membersmembers_removedmetaconfState{}".getBytes(UTF_8));
-            TreeMap<Bytes, Bytes> meta = new TreeMap<>();
-            meta.put(Bytes.fromUtf8("confState"), Bytes.fromUtf8("{}"));
-            assertThat(store.hash().hash(meta)).isEqualTo((int) crc.getValue());
-        }
     }
 }

@@ -11,6 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LinearizableReadsTest {
+    private static final LinearizableReads.ReadCallbacks NO_CALLBACKS =
+            new LinearizableReads.ReadCallbacks(() -> {}, () -> {});
+
     @TempDir
     private Path home;
 
@@ -20,7 +23,7 @@ class LinearizableReadsTest {
     @BeforeEach
     void start() {
         member = new SingleMemberCluster(home);
-        reads = new LinearizableReads(member.node, SingleMemberCluster.ID);
+        reads = new LinearizableReads(member.node, SingleMemberCluster.ID, NO_CALLBACKS);
     }
 
     @AfterEach
@@ -47,7 +50,7 @@ class LinearizableReadsTest {
 
     @Test
     void only_the_sole_voter_skips_the_read_index() throws Exception {
-        LinearizableReads other = new LinearizableReads(member.node, SingleMemberCluster.ID + 1);
+        LinearizableReads other = new LinearizableReads(member.node, SingleMemberCluster.ID + 1, NO_CALLBACKS);
         member.lead();
 
         for (int i = 0; i < 20; i++) {

@@ -3,11 +3,14 @@ package dev.pharos.kvstore.proposal;
 import dev.pharos.kvstore.alarm.AlarmStore;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.AppliedStateReader;
+import dev.pharos.kvstore.apply.AppliedStateReader.LoadedState;
 import dev.pharos.kvstore.apply.AppliedStateWriter;
 import dev.pharos.kvstore.apply.KvStateMachine;
 import dev.pharos.kvstore.apply.KvStateMachine.Listeners;
+import dev.pharos.kvstore.apply.MembershipRules;
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.apply.ResponseHeaderFactory;
+import dev.pharos.kvstore.apply.SnapshotInstaller;
 import dev.pharos.kvstore.auth.AuthStore;
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.Backend.BackendOptions;
@@ -73,8 +76,11 @@ final class SingleMemberCluster implements AutoCloseable {
                 new AuthStore(stored.auth(), rows),
                 v2,
                 new ResponseHeaderFactory(1, ID));
-        KvStateMachine machine =
-                new KvStateMachine(parts, rows, stored.applied(), new Listeners(batch -> {}, term -> {}));
+        KvStateMachine machine = new KvStateMachine(
+                new LoadedState(parts, rows, stored.applied()),
+                SnapshotInstaller.NONE,
+                new Listeners(batch -> {}, term -> {}),
+                MembershipRules.defaults());
         MembershipChange founder = new MembershipChange(
                 Transition.AUTO,
                 List.of(new Step(StepKind.ADD_VOTER, ID)),

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.kvstore.watch.IntervalTree.RangeItem;
 import dev.pharos.kvstore.watch.WatcherRegistry.RangeIndex;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;

@@ -214,7 +214,7 @@ class WatchCreateRulesTest {
     @Test
     void watchers_above_the_limit_are_rejected() {
         WatchEngineHarness small =
-                new WatchEngineHarness(WatchHubOptions.defaults().withLimits(new WatchLimits(10, 2, 3, 10)));
+                new WatchEngineHarness(WatchEngineHarness.optionsWith(new WatchLimits(10, 2, 3, 10)));
         Client one = small.client();
         Client other = small.client();
         one.create(key("a"));

@@ -2,6 +2,8 @@ package dev.pharos.kvstore.watch;
 
 import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.watch.WatchHub.WatchMetricsListener;
+import dev.pharos.kvstore.watch.WatchHubOptions.ReadLimit;
+import dev.pharos.kvstore.watch.WatchHubOptions.WatchLimits;
 import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions;
 import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import dev.pharos.wire.value.Bytes;
@@ -164,5 +166,24 @@ final class WatchEngineHarness {
 
     static WatchSpec withId(long id, WatchSpec spec) {
         return new WatchSpec(id, spec.range(), spec.startRevision(), spec.flags());
+    }
+
+    static WatchHubOptions optionsWith(WatchLimits limits) {
+        return options(WatchHubOptions.defaults().readLimit(), limits);
+    }
+
+    static WatchHubOptions optionsWith(ReadLimit readLimit) {
+        return options(readLimit, WatchHubOptions.defaults().limits());
+    }
+
+    private static WatchHubOptions options(ReadLimit readLimit, WatchLimits limits) {
+        WatchHubOptions base = WatchHubOptions.defaults();
+        return new WatchHubOptions(
+                base.recentBytes(),
+                base.revisionBytes(),
+                base.fragmentBytes(),
+                readLimit,
+                base.progressInterval(),
+                limits);
     }
 }

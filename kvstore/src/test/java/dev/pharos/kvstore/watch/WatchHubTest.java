@@ -95,7 +95,7 @@ class WatchHubTest {
             stream.create(WatchEngineHarness.key("a", WatchFlag.PROGRESS));
             Await.until(() -> sink.requestsDone() == 1);
             clock.addAndGet(Duration.ofMinutes(12).toNanos());
-            hub.tick();
+            hub.post(engine -> {});
             Await.until(() -> sink.responses().size() == 2);
             assertThat(sink.responses().get(1).getHeader().getRevision()).isEqualTo(1);
         }
@@ -139,7 +139,7 @@ class WatchHubTest {
 
     @Test
     void streams_above_the_limit_are_rejected_until_one_is_closed() {
-        WatchHubOptions options = WatchHubOptions.defaults().withLimits(new WatchLimits(1, 10, 10, 10));
+        WatchHubOptions options = WatchEngineHarness.optionsWith(new WatchLimits(1, 10, 10, 10));
         try (WatchHub hub = start(history, options)) {
             WatchStreamHandle first = hub.openStream(RecordingSink.open(), WatchStreamOptions.defaults());
             assertThatThrownBy(() -> hub.openStream(RecordingSink.open(), WatchStreamOptions.defaults()))
@@ -153,7 +153,7 @@ class WatchHubTest {
 
     @Test
     void requests_above_the_limit_are_rejected_while_the_connection_is_full() {
-        WatchHubOptions options = WatchHubOptions.defaults().withLimits(new WatchLimits(1, 1000, 1000, 5));
+        WatchHubOptions options = WatchEngineHarness.optionsWith(new WatchLimits(1, 1000, 1000, 5));
         try (WatchHub hub = start(history, options)) {
             RecordingSink sink = RecordingSink.full();
             WatchStreamHandle stream = hub.openStream(sink, WatchStreamOptions.defaults());
@@ -229,7 +229,7 @@ class WatchHubTest {
     @Test
     void watch_guarantees_hold_with_concurrent_writers_and_slow_readers() {
         WatchHubOptions options =
-                WatchHubOptions.defaults().withRecentBytes(20_000).withReadLimit(new ReadLimit(50, 10_000));
+                WatchEngineHarness.optionsWith(new ReadLimit(50, 10_000)).withRecentBytes(20_000);
         List<SlowReader> readers = new ArrayList<>();
         try (WatchHub hub = start(history, options)) {
             CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> write(hub));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class WatchLaggingTest {
     private static final WatchHubOptions NOTHING_RECENT =
-            WatchHubOptions.defaults().withRecentBytes(0).withReadLimit(new ReadLimit(10, 1 << 20));
+            WatchEngineHarness.optionsWith(new ReadLimit(10, 1 << 20)).withRecentBytes(0);
 
     private static List<Long> revisions(List<WatchResponse> responses) {
         return responses.stream()

@@ -74,10 +74,6 @@ class WatchMessageTest {
             assertThat(message.encodedSize(origin)).isEqualTo(expected.length);
             assertThat(message.toByteArray(origin)).isEqualTo(expected);
 
-            ByteArrayOutputStream stream = new ByteArrayOutputStream();
-            message.writeTo(stream, origin);
-            assertThat(stream.toByteArray()).isEqualTo(expected);
-
             ByteArrayOutputStream coded = new ByteArrayOutputStream();
             CodedOutputStream out = CodedOutputStream.newInstance(coded);
             message.writeTo(out, origin);

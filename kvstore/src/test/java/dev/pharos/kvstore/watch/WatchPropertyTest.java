@@ -55,9 +55,9 @@ class WatchPropertyTest {
         RandomWatchRun(long seed) {
             this.seed = seed;
             this.random = new SplittableRandom(seed);
-            WatchHubOptions options = WatchHubOptions.defaults()
+            WatchHubOptions options = WatchEngineHarness.optionsWith(
+                            new ReadLimit(1 + random.nextInt(8), 1 + random.nextInt(400)))
                     .withRecentBytes(random.nextBoolean() ? 2_000 : 1 << 20)
-                    .withReadLimit(new ReadLimit(1 + random.nextInt(8), 1 + random.nextInt(400)))
                     .withFragmentBytes(100 + random.nextInt(300))
                     .withProgressInterval(Duration.ofMillis(100));
             this.bench = new WatchEngineHarness(options, new ChangeBatchQueue(3 + random.nextInt(30), 1 << 20), seed);

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its steps run one at a time on {@code thread}, which owns the fields.
  */
 final class ItemDispatcher {
-    private static final int MAX_CLAIMS = 32;
+    private static final int MAX_CLAIMS = Multiplexing.MAX_CLAIM_ITEMS;
     private static final int MAX_CHOICES = 8;
 
     private static final int MAX_READ = 64;

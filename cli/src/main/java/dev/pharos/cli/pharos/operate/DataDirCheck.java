@@ -68,7 +68,7 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
 
     private void checkContent(ProgressLine progress) {
         DataDirContent content = dir.inspect();
-        if (content instanceof DataDirContent.Broken broken && broken.reason().contains("--wal-dir")) {
+        if (content instanceof DataDirContent.Broken broken && broken.isLogMissing()) {
             diagnosis.add(
                     "log-missing",
                     true,

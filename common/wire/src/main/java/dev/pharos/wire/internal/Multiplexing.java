@@ -13,6 +13,9 @@ public final class Multiplexing {
     /** The most bytes of items, with their keys, that one claim gets. A server sends that much without a budget. */
     public static final int MAX_CLAIM_BYTES = 3968;
 
+    /** The most items that one claim gets. */
+    public static final int MAX_CLAIM_ITEMS = 32;
+
     public static final int MAX_BATCH_CALLS = 128;
 
     /** Senders end a batch at about this size. It is also the longest part of a response. */

@@ -4,11 +4,25 @@ import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import org.jspecify.annotations.Nullable;
 
-/** Lookups in a tree by its root; null is the empty tree. */
-final class IndexSearch {
-    private IndexSearch() {}
+/**
+ * The queries of a {@link KeyIndex}, and of an {@link IndexEditor}, which answers them with all edits so far.
+ *
+ * <p>Counts only include live keys. Everything else also includes deleted keys, whose newest record is a deletion.
+ */
+public abstract sealed class KeyLookup permits KeyIndex, IndexEditor {
+    /** Returns null for an empty tree. */
+    abstract @Nullable IndexNode root();
 
-    static @Nullable IndexEntry get(@Nullable IndexNode root, Bytes key) {
+    /** Returns a cursor before the first entry of a range. */
+    public abstract IndexCursor cursor(KeyRange range);
+
+    public final long liveCount() {
+        IndexNode root = root();
+        return root == null ? 0 : root.live();
+    }
+
+    public final @Nullable IndexEntry get(Bytes key) {
+        IndexNode root = root();
         if (root == null) {
             return null;
         }
@@ -18,7 +32,9 @@ final class IndexSearch {
         return index < 0 ? null : leaf.entry(index);
     }
 
-    static long count(@Nullable IndexNode root, KeyRange range) {
+    /** Returns the number of live keys in a range, in logarithmic time. */
+    public final long count(KeyRange range) {
+        IndexNode root = root();
         if (root == null || range.isEmpty()) {
             return 0;
         }
@@ -38,8 +54,13 @@ final class IndexSearch {
         return index >= 0 && leaf.isLive(index) ? 1 : 0;
     }
 
-    /** Returns the size of the pairs of the first live keys in a range; all of them if the limit is 0. */
-    static long pairBytes(@Nullable IndexNode root, KeyRange range, long limit) {
+    /**
+     * Returns the size of the pairs of the first live keys in a range, in logarithmic time.
+     *
+     * @param limit the number of keys; 0 or less for all
+     */
+    public final long pairBytes(KeyRange range, long limit) {
+        IndexNode root = root();
         if (root == null || range.isEmpty()) {
             return 0;
         }
