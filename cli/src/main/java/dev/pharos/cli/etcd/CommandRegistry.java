@@ -1,24 +1,18 @@
 package dev.pharos.cli.etcd;
 
 import dev.pharos.cli.etcd.commands.AlarmCommands;
-import dev.pharos.cli.etcd.commands.AuthCanICommand;
 import dev.pharos.cli.etcd.commands.AuthCommands;
-import dev.pharos.cli.etcd.commands.CheckDatascaleCommand;
-import dev.pharos.cli.etcd.commands.CheckPerfCommand;
+import dev.pharos.cli.etcd.commands.CheckCommands;
 import dev.pharos.cli.etcd.commands.CompactCommand;
 import dev.pharos.cli.etcd.commands.DeleteCommand;
-import dev.pharos.cli.etcd.commands.DowngradeCommand;
+import dev.pharos.cli.etcd.commands.DowngradeCommands;
 import dev.pharos.cli.etcd.commands.ElectCommand;
-import dev.pharos.cli.etcd.commands.EndpointDefragCommand;
-import dev.pharos.cli.etcd.commands.EndpointHashKvCommand;
-import dev.pharos.cli.etcd.commands.EndpointHealthCommand;
-import dev.pharos.cli.etcd.commands.EndpointStatusCommand;
+import dev.pharos.cli.etcd.commands.EndpointCommands;
 import dev.pharos.cli.etcd.commands.GetCommand;
 import dev.pharos.cli.etcd.commands.LeaseCommands;
 import dev.pharos.cli.etcd.commands.LockCommand;
 import dev.pharos.cli.etcd.commands.MakeMirrorCommand;
 import dev.pharos.cli.etcd.commands.MemberCommands;
-import dev.pharos.cli.etcd.commands.MoveLeaderCommand;
 import dev.pharos.cli.etcd.commands.PutCommand;
 import dev.pharos.cli.etcd.commands.RoleCommands;
 import dev.pharos.cli.etcd.commands.SnapshotSaveCommand;
@@ -29,7 +23,6 @@ import dev.pharos.cli.etcd.v2.MigrateV2Command;
 import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandFinder;
-import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
@@ -38,11 +31,10 @@ import dev.pharos.runtime.process.BuildInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
- * The commands of {@code etcdctl} by name. Only the requested command is created, so that the classes of the others are
- * not loaded.
+ * The commands of {@code etcdctl} by name. Only the requested command is created, with its group, so that the classes
+ * of the others are not loaded.
  */
 final class CommandRegistry {
     static final List<String> PATHS = List.of(
@@ -137,140 +129,61 @@ final class CommandRegistry {
 
     /** @throws IllegalArgumentException if there is no such command */
     static Command command(String path) {
-        int blank = path.indexOf(' ');
-        return switch (blank < 0 ? path : path.substring(0, blank)) {
-            case "auth", "user", "role" -> authCommand(path);
-            case "alarm", "endpoint", "downgrade", "defrag", "move-leader", "snapshot" -> endpointCommand(path);
-            case "lease", "member" -> leaseOrMemberCommand(path);
-            default -> otherCommand(path);
-        };
-    }
-
-    private static Command otherCommand(String path) {
-        return switch (path) {
-            case "check datascale" -> new CheckDatascaleCommand();
-            case "check perf" -> new CheckPerfCommand();
-            case "compaction" -> new CompactCommand();
-            case "completion" -> new EtcdctlCompletionCommand(EtcdctlHelp::completion);
-            case "del" -> new DeleteCommand();
-            case "elect" -> new ElectCommand();
-            case "get" -> new GetCommand();
-            case "lock" -> new LockCommand();
-            case "make-mirror" -> new MakeMirrorCommand();
-            case "migrate-v2" -> new MigrateV2Command();
-            case "put" -> new PutCommand();
-            case "txn" -> new TxnCommand();
-            case "version" -> new EtcdctlVersionCommand();
-            case "watch" -> new WatchCommand();
-            default -> throw unknown(path);
-        };
-    }
-
-    private static Command leaseOrMemberCommand(String path) {
-        return switch (path) {
-            case "lease grant" -> LeaseCommands.grant();
-            case "lease keep-alive" -> LeaseCommands.keepAlive();
-            case "lease list" -> LeaseCommands.list();
-            case "lease revoke" -> LeaseCommands.revoke();
-            case "lease timetolive" -> LeaseCommands.timeToLive();
-            case "member add" -> MemberCommands.add();
-            case "member list" -> MemberCommands.list();
-            case "member promote" -> MemberCommands.promote();
-            case "member remove" -> MemberCommands.remove();
-            case "member update" -> MemberCommands.update();
-            default -> throw unknown(path);
-        };
-    }
-
-    private static Command endpointCommand(String path) {
-        return switch (path) {
-            case "alarm disarm" -> AlarmCommands.disarm();
-            case "alarm list" -> AlarmCommands.list();
-            case "defrag" -> new EndpointDefragCommand();
-            case "downgrade cancel" -> DowngradeCommand.cancellation();
-            case "downgrade enable" -> DowngradeCommand.enabling();
-            case "downgrade validate" -> DowngradeCommand.validation();
-            case "endpoint hashkv" -> new EndpointHashKvCommand();
-            case "endpoint health" -> new EndpointHealthCommand();
-            case "endpoint status" -> new EndpointStatusCommand();
-            case "move-leader" -> new MoveLeaderCommand();
-            case "snapshot save" -> new SnapshotSaveCommand();
-            default -> throw unknown(path);
-        };
-    }
-
-    private static Command authCommand(String path) {
-        return switch (path) {
-            case "auth can-i" -> new AuthCanICommand();
-            case "auth disable" -> AuthCommands.disable();
-            case "auth enable" -> AuthCommands.enable();
-            case "auth status" -> AuthCommands.status();
-            case "role add" -> RoleCommands.add();
-            case "role delete" -> RoleCommands.delete();
-            case "role get" -> RoleCommands.get();
-            case "role grant-permission" -> RoleCommands.grantPermission();
-            case "role list" -> RoleCommands.list();
-            case "role revoke-permission" -> RoleCommands.revokePermission();
-            case "user add" -> UserCommands.add();
-            case "user delete" -> UserCommands.delete();
-            case "user get" -> UserCommands.get();
-            case "user grant-role" -> UserCommands.grantRole();
-            case "user list" -> UserCommands.list();
-            case "user passwd" -> UserCommands.password();
-            case "user revoke-role" -> UserCommands.revokeRole();
-            default -> throw unknown(path);
-        };
-    }
-
-    private static IllegalArgumentException unknown(String path) {
-        return new IllegalArgumentException("unknown command " + path);
-    }
-
-    /** {@code completion}: prints a completion script for a shell. */
-    private static final class EtcdctlCompletionCommand implements Command {
-        private final Supplier<ShellCompletion> completion;
-
-        EtcdctlCompletionCommand(Supplier<ShellCompletion> completion) {
-            this.completion = completion;
-        }
-
-        @Override
-        public CommandSyntax syntax() {
-            return new CommandSyntax(
-                    "completion", "[" + String.join("|", ShellCompletion.SHELLS) + "]", "Generate completion script");
-        }
-
-        @Override
-        public void run(RunningCommand command) {
-            List<String> positional = command.positional();
-            if (positional.size() != 1) {
-                throw new UsageException("accepts 1 arg(s), received " + positional.size());
+        for (Command command : commandsOf(path.split(" ", 2)[0])) {
+            if (command.syntax().path().equals(path)) {
+                return command;
             }
-            String shell = positional.get(0);
-            if (!ShellCompletion.SHELLS.contains(shell)) {
-                throw new UsageException("invalid argument \"" + shell + "\" for \"etcdctl completion\"");
-            }
-            command.out().print(completion.get().script(shell));
         }
+        throw new IllegalArgumentException("unknown command " + path);
     }
 
-    /** {@code version}: prints the release of etcd whose behaviour this is. */
-    private static final class EtcdctlVersionCommand implements Command {
-        private static final String RELEASE = "3.6.6";
+    /** The commands of the class that has those with this first name. */
+    private static List<Command> commandsOf(String name) {
+        return switch (name) {
+            case "alarm" -> AlarmCommands.all();
+            case "auth" -> AuthCommands.all();
+            case "check" -> CheckCommands.all();
+            case "compaction" -> List.of(new CompactCommand());
+            case "completion", "version" -> programCommands();
+            case "defrag", "endpoint", "move-leader" -> EndpointCommands.all();
+            case "del" -> List.of(new DeleteCommand());
+            case "downgrade" -> DowngradeCommands.all();
+            case "elect" -> List.of(new ElectCommand());
+            case "get" -> List.of(new GetCommand());
+            case "lease" -> LeaseCommands.all();
+            case "lock" -> List.of(new LockCommand());
+            case "make-mirror" -> List.of(new MakeMirrorCommand());
+            case "member" -> MemberCommands.all();
+            case "migrate-v2" -> List.of(new MigrateV2Command());
+            case "put" -> List.of(new PutCommand());
+            case "role" -> RoleCommands.all();
+            case "snapshot" -> List.of(SnapshotSaveCommand.create());
+            case "txn" -> List.of(new TxnCommand());
+            case "user" -> UserCommands.all();
+            case "watch" -> List.of(WatchCommand.create());
+            default -> List.of();
+        };
+    }
 
-        private static final String API = "3.6";
+    private static List<Command> programCommands() {
+        String shells = "[" + String.join("|", ShellCompletion.SHELLS) + "]";
+        return List.of(
+                Command.of("completion", shells, "Generate completion script", CommandRegistry::printCompletion),
+                Command.of("version", "", "Prints the version of etcdctl", CommandRegistry::printVersion));
+    }
 
-        @Override
-        public CommandSyntax syntax() {
-            return new CommandSyntax("version", "", "Prints the version of etcdctl");
+    private static void printCompletion(RunningCommand command) {
+        command.arguments().requirePositional(1);
+        String shell = command.positional().get(0);
+        if (!ShellCompletion.SHELLS.contains(shell)) {
+            throw new UsageException("invalid argument \"" + shell + "\" for \"etcdctl completion\"");
         }
+        command.out().print(EtcdctlHelp.completion().script(shell));
+    }
 
-        @Override
-        public void run(RunningCommand command) {
-            command.out()
-                    .line("etcdctl version: " + RELEASE)
-                    .line("API version: " + API)
-                    .line(BuildInfo.current().line());
-        }
+    /** Prints the release of etcd whose behaviour this is. */
+    private static void printVersion(RunningCommand command) {
+        command.out().line("etcdctl version: 3.6.6").line("API version: 3.6");
+        command.out().line(BuildInfo.current().line());
     }
 }

@@ -11,7 +11,7 @@ import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.ProcessContext;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.cli.frame.output.NamedFormat.UnsupportedFormatException;
+import dev.pharos.cli.frame.output.ResponseFormat.UnsupportedFormatException;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
@@ -19,7 +19,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The program {@code etcdctl}, from its arguments to its exit code. An instance is used once. */
+/**
+ * The program {@code etcdctl}, from its arguments to its exit code. An instance is used once.
+ *
+ * <pre>
+ *   arguments --CommandFinder--&gt; command --ArgumentParser--&gt; ParsedArguments --Command.run--&gt; exit code
+ *                   |                             |                                |
+ *            unknown command            usage error: help page        ExitException: one line on stderr
+ * </pre>
+ *
+ * <p>Scripts depend on the output, the messages and the exit codes of etcd's tool, so these are the same here, and
+ * advice goes into a separate hint line. Most runs are shorter than the start of the JVM. That is why the command is
+ * found by its name first, and only then are its classes loaded and its flags parsed. A command gets everything else
+ * from {@link RunningCommand}, and fails by throwing an exception, which {@link #report} turns into an exit code.
+ *
+ * <p>With {@code ETCDCTL_API=2}, {@link V2Etcdctl} gets the arguments instead.
+ */
 public final class Etcdctl extends CommandLineProgram {
     private final ProcessContext processContext;
 
@@ -99,7 +114,7 @@ public final class Etcdctl extends CommandLineProgram {
 
     private static List<Flag> withCommonFlags(List<Flag> own) {
         List<Flag> flags = new ArrayList<>(own);
-        flags.add(EtcdctlHelp.HELP);
+        flags.add(Flag.HELP);
         flags.addAll(CommonFlags.FLAGS);
         return flags;
     }

@@ -3,12 +3,10 @@ package dev.pharos.cli.etcd;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
-import dev.pharos.cli.frame.Flag.FlagHelp;
 import dev.pharos.cli.frame.ShellCompletion;
 import dev.pharos.cli.frame.ShellCompletion.CompletionNode;
 import dev.pharos.cli.frame.ShellCompletion.CompletionNode.Choice;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,52 +16,41 @@ final class EtcdctlHelp {
     private static final String PROGRAM = "etcdctl";
     private static final String OPTIONS_NOTE =
             "Use \"etcdctl options\" for a list of global command-line options (applies to all commands).\n";
-    static final Flag HELP = Flag.bool("help", "print this help").withShorthand('h');
 
     private EtcdctlHelp() {}
 
     /** The page of the program, with all commands. */
     static String root() {
-        StringBuilder page = new StringBuilder("A command line client for Pharos and etcd.\n");
-        page.append("\nUsage:\n  etcdctl [command]\n\nAvailable Commands:\n");
-        appendCommands(page, CommandRegistry.PATHS, "");
-        page.append("\nFlags:\n").append(FlagHelp.of(List.of(HELP)));
-        return page.append("\nUse \"etcdctl [command] --help\" for more information about a command.\n")
-                .append(OPTIONS_NOTE)
-                .toString();
+        return overview("A command line client for Pharos and etcd.", "", List.of());
     }
 
-    private static String group(String group) {
-        StringBuilder page =
-                new StringBuilder(CommandRegistry.groupSummary(group).orElse("")).append('\n');
-        page.append("\nUsage:\n  etcdctl ").append(group).append(" [command]\n\nAvailable Commands:\n");
+    /**
+     * The page of the program or of a group.
+     *
+     * @param prefix the name of the group and a blank; empty for the program
+     */
+    private static String overview(String summary, String prefix, List<Flag> flags) {
         List<String> paths = CommandRegistry.PATHS.stream()
-                .filter(path -> path.startsWith(group + " "))
+                .filter(path -> path.startsWith(prefix))
                 .toList();
-        appendCommands(page, paths, group + " ");
-        List<Flag> flags = new ArrayList<>(CommandRegistry.groupFlags(group));
-        flags.add(HELP);
-        flags.sort(Comparator.comparing(Flag::name));
-        page.append("\nFlags:\n").append(FlagHelp.of(flags));
-        return page.append("\nUse \"etcdctl ")
-                .append(group)
-                .append(" [command] --help\" for more information about a command.\n")
-                .append(OPTIONS_NOTE)
-                .toString();
+        int width = paths.stream().mapToInt(String::length).max().orElse(0);
+        StringBuilder commands = new StringBuilder();
+        for (String path : paths) {
+            commands.append("  " + path.substring(prefix.length()) + " ".repeat(width - path.length() + 2));
+            commands.append(CommandRegistry.command(path).syntax().summary()).append('\n');
+        }
+        return summary + "\n\nUsage:\n  etcdctl " + prefix + "[command]\n\nAvailable Commands:\n" + commands
+                + flagSection(flags) + "\nUse \"etcdctl " + prefix
+                + "[command] --help\" for more information about a command.\n" + OPTIONS_NOTE;
     }
 
-    private static void appendCommands(StringBuilder page, List<String> paths, String prefix) {
-        int width = paths.stream().mapToInt(String::length).max().orElse(0) - prefix.length();
-        for (String path : paths) {
-            String name = path.substring(prefix.length());
-            page.append("  ").append(name).append(" ".repeat(width - name.length() + 2));
-            page.append(CommandRegistry.command(path).syntax().summary()).append('\n');
-        }
+    private static String flagSection(List<Flag> flags) {
+        return "\nFlags:\n" + Flag.sortedHelp(flags);
     }
 
     /** The page of one command. */
     static String command(CommandSyntax syntax) {
-        return syntax.summary() + "\n\n" + usageLine(syntax) + examples(syntax) + ownFlags(syntax) + "\n"
+        return syntax.summary() + "\n\n" + usageLine(syntax) + examples(syntax) + flagSection(syntax.flags()) + "\n"
                 + OPTIONS_NOTE;
     }
 
@@ -78,23 +65,12 @@ final class EtcdctlHelp {
 
     /** The usage and the flags of a command, as printed after a usage error. */
     static String usage(CommandSyntax syntax) {
-        return usageLine(syntax) + ownFlags(syntax);
+        return usageLine(syntax) + flagSection(syntax.flags());
     }
 
     private static String usageLine(CommandSyntax syntax) {
         String arguments = syntax.arguments().isEmpty() ? "" : " " + syntax.arguments();
         return "Usage:\n  etcdctl " + syntax.path() + arguments + " [flags]\n";
-    }
-
-    private static String ownFlags(CommandSyntax syntax) {
-        List<Flag> flags = new ArrayList<>(syntax.flags());
-        flags.add(HELP);
-        flags.sort(Comparator.comparing(Flag::name));
-        return "\nFlags:\n" + FlagHelp.of(flags);
-    }
-
-    private static String options() {
-        return "The following options can be passed to any command:\n\n" + FlagHelp.of(CommonFlags.FLAGS);
     }
 
     /** The commands and flags for completion scripts. */
@@ -107,7 +83,7 @@ final class EtcdctlHelp {
         for (String name : CommandRegistry.FINDER.subcommands("")) {
             if (CommandRegistry.groupSummary(name).isPresent()) {
                 nodes.add(new CompletionNode(
-                        List.of(PROGRAM, name), subcommands(name), choices(CommandRegistry.groupFlags(name))));
+                        List.of(PROGRAM, name), subcommands(name), Choice.ofFlags(CommandRegistry.groupFlags(name))));
             }
         }
         for (String path : CommandRegistry.PATHS) {
@@ -121,11 +97,11 @@ final class EtcdctlHelp {
             nodes.add(new CompletionNode(
                     commandNames,
                     shells,
-                    choices(CommandRegistry.command(path).syntax().flags())));
+                    Choice.ofFlags(CommandRegistry.command(path).syntax().flags())));
         }
         List<Flag> commonFlags = new ArrayList<>(CommonFlags.FLAGS);
-        commonFlags.add(HELP);
-        return new ShellCompletion(PROGRAM, nodes, choices(commonFlags));
+        commonFlags.add(Flag.HELP);
+        return new ShellCompletion(PROGRAM, nodes, Choice.ofFlags(commonFlags));
     }
 
     private static List<Choice> subcommands(String path) {
@@ -140,22 +116,17 @@ final class EtcdctlHelp {
                 .orElseGet(() -> CommandRegistry.command(path).syntax().summary());
     }
 
-    private static List<Choice> choices(List<Flag> flags) {
-        return flags.stream()
-                .map(flag -> new Choice("--" + flag.name(), flag.description()))
-                .toList();
-    }
-
     /** The page of a command, a group or a help topic; empty if there is none. */
     static Optional<String> page(String path) {
         if (path.isEmpty()) {
             return Optional.of(root());
         }
         if (path.equals("options")) {
-            return Optional.of(options());
+            return Optional.of(
+                    "The following options can be passed to any command:\n\n" + Flag.help(CommonFlags.FLAGS));
         }
         if (CommandRegistry.groupSummary(path).isPresent()) {
-            return Optional.of(group(path));
+            return Optional.of(overview(summary(path), path + " ", CommandRegistry.groupFlags(path)));
         }
         return CommandRegistry.PATHS.contains(path)
                 ? Optional.of(command(CommandRegistry.command(path).syntax()))
@@ -196,8 +167,10 @@ final class EtcdctlHelp {
 
                         END
 
-                        The input has three parts: comparisons, requests if all of them are true, and requests otherwise.
-                        An empty line ends each part. You can compare create, mod, version, value and lease with =, !=, <
+                        The input has three parts: comparisons, requests if all of them are true, and \
+                        requests otherwise.
+                        An empty line ends each part. You can compare create, mod, version, value and lease \
+                        with =, !=, <
                         and >.
                         """),
                 Map.entry("watch", """

@@ -1,13 +1,4 @@
-/**
- * The program {@code etcdctl}: its commands by name, help pages, and the way from arguments to an exit code. With
- * {@code ETCDCTL_API=2}, the package {@code v2} gets the arguments instead.
- *
- * <pre>
- *   arguments --CommandFinder--&gt; command --ArgumentParser--&gt; ParsedArguments --Command.run--&gt; exit code
- *                   |                             |                                |
- *            unknown command            usage error: help page        ExitException: one line on stderr
- * </pre>
- */
+/** The program {@code etcdctl}: its commands by name and its help pages. {@link Etcdctl} explains the design. */
 @NullMarked
 package dev.pharos.cli.etcd;
 

@@ -1,6 +1,5 @@
 package dev.pharos.cli.frame;
 
-import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.GoStringLiterals;
@@ -31,13 +30,7 @@ public final class ChildProcess {
      */
     public static Process startWithoutInput(
             RunningCommand runningCommand, List<String> command, Map<String, String> variables) {
-        runningCommand.out().flush();
-        runningCommand.err().flush();
-        ProcessBuilder builder = new ProcessBuilder(command.stream()
-                        .map(RawProcessArguments::encodeForChild)
-                        .toList())
-                .inheritIO()
-                .redirectInput(new File("/dev/null"));
+        ProcessBuilder builder = prepare(runningCommand, command).redirectInput(new File("/dev/null"));
         variables.forEach((name, value) -> builder.environment().put(name, RawProcessArguments.encodeForChild(value)));
         return start(builder, command.get(0));
     }
@@ -48,20 +41,22 @@ public final class ChildProcess {
      * @throws ExitException if it can't be started
      */
     public static Process start(RunningCommand runningCommand, List<String> command) {
+        return start(prepare(runningCommand, command), command.get(0));
+    }
+
+    private static ProcessBuilder prepare(RunningCommand runningCommand, List<String> command) {
         runningCommand.out().flush();
         runningCommand.err().flush();
-        ProcessBuilder builder = new ProcessBuilder(command.stream()
-                        .map(RawProcessArguments::encodeForChild)
-                        .toList())
-                .inheritIO();
-        return start(builder, command.get(0));
+        List<String> words =
+                command.stream().map(RawProcessArguments::encodeForChild).toList();
+        return new ProcessBuilder(words).inheritIO();
     }
 
     private static Process start(ProcessBuilder builder, String name) {
         try {
             return builder.start();
         } catch (IOException unknown) {
-            throw new ExitException(ExitCode.ERROR, reason(name));
+            throw ExitException.error(reason(name));
         }
     }
 

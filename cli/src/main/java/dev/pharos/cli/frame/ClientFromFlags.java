@@ -17,17 +17,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 
-/** Builds a client from the common flags. */
-final class ClientFromFlags {
+/** Builds a client from the common flags, with the rules and messages of etcd's tool. */
+record ClientFromFlags(ParsedArguments arguments, Supplier<String> passwordPrompt) {
     private static final List<String> TLS_FILE_FLAGS = List.of("cert", "key", "cacert");
-
-    private final ParsedArguments arguments;
-    private final Supplier<String> passwordPrompt;
-
-    ClientFromFlags(ParsedArguments arguments, Supplier<String> passwordPrompt) {
-        this.arguments = arguments;
-        this.passwordPrompt = passwordPrompt;
-    }
 
     /** @throws ExitException if the flags are invalid or contradict each other */
     Client client(List<String> endpoints) {
@@ -96,8 +88,7 @@ final class ClientFromFlags {
     }
 
     private Optional<Path> file(String flag) {
-        String name = arguments.string(flag);
-        return name.isEmpty() ? Optional.empty() : Optional.of(RawProcessArguments.path(name));
+        return arguments.optionalString(flag).map(RawProcessArguments::path);
     }
 
     private Optional<Credentials> credentials() {

@@ -1,9 +1,10 @@
 package dev.pharos.cli.frame;
 
 import dev.pharos.runtime.process.ExitException;
+import java.io.IOException;
 import java.util.List;
 
-/** A command of {@code etcdctl} or {@code pharos services}. An instance is used once. */
+/** A command of {@code etcdctl} or {@code pharos}. An instance is used once. */
 public interface Command {
     CommandSyntax syntax();
 
@@ -16,13 +17,18 @@ public interface Command {
      * Runs the command.
      *
      * @throws ExitException if the command fails
+     * @throws IOException if a file can't be used; the program reports it like an {@link ExitException}
      * @throws InterruptedException if the thread is interrupted
      */
-    void run(RunningCommand command) throws InterruptedException;
+    void run(RunningCommand command) throws IOException, InterruptedException;
 
     /** What a command does; see {@link Command#run}. */
     interface Action {
-        void run(RunningCommand command) throws InterruptedException;
+        void run(RunningCommand command) throws IOException, InterruptedException;
+    }
+
+    static Command of(String path, String arguments, String summary, Action action, Flag... flags) {
+        return of(new CommandSyntax(path, arguments, summary, flags), action);
     }
 
     static Command of(CommandSyntax syntax, Action action) {
@@ -33,7 +39,7 @@ public interface Command {
             }
 
             @Override
-            public void run(RunningCommand command) throws InterruptedException {
+            public void run(RunningCommand command) throws IOException, InterruptedException {
                 action.run(command);
             }
         };

@@ -3,6 +3,8 @@ package dev.pharos.cli.frame;
 import dev.pharos.cli.frame.output.OutputBuffer;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.text.FileErrorText;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 
@@ -58,6 +60,8 @@ public abstract class CommandLineProgram {
             try {
                 command.run(runningCommand);
                 status = ExitCode.SUCCESS.number();
+            } catch (IOException failure) {
+                status = printError(ExitException.error(FileErrorText.of(failure)));
             } catch (RuntimeException failure) {
                 status = report(failure, command, runningCommand);
             } finally {

@@ -1,6 +1,5 @@
 package dev.pharos.cli.frame;
 
-import dev.pharos.cli.frame.Flag.ValueType;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import java.util.List;
@@ -28,14 +27,16 @@ public final class CommonFlags {
             Flag.string("discovery-srv", "", "domain name to query for SRV records describing cluster endpoints")
                     .withShorthand('d'),
             Flag.string("discovery-srv-name", "", "service name to query when using DNS discovery"),
-            new Flag("endpoints", Flag.NO_SHORTHAND, ValueType.STRINGS, "127.0.0.1:2379", "gRPC endpoints"),
+            Flag.strings("endpoints", "127.0.0.1:2379", "gRPC endpoints"),
             Flag.bool("hex", "print byte strings as hex encoded strings"),
-            enabledByDefault("insecure-discovery", "accept insecure SRV records describing cluster endpoints"),
+            Flag.bool("insecure-discovery", "accept insecure SRV records describing cluster endpoints")
+                    .withDefault("true"),
             Flag.bool(
                     "insecure-skip-tls-verify",
                     "skip server certificate verification (CAUTION: this option should be enabled only for testing"
                             + " purposes)"),
-            enabledByDefault("insecure-transport", "disable transport security for client connections"),
+            Flag.bool("insecure-transport", "disable transport security for client connections")
+                    .withDefault("true"),
             Flag.duration("keepalive-time", "2s", "keepalive time for client connections"),
             Flag.duration("keepalive-timeout", "6s", "keepalive timeout for client connections"),
             Flag.string("key", "", "identify secure client using this TLS key file"),
@@ -73,10 +74,6 @@ public final class CommonFlags {
                     ExitCode.BAD_FEATURE, "unsupported output format " + format + "; use table or json");
         }
         return format.equals("json");
-    }
-
-    private static Flag enabledByDefault(String name, String summary) {
-        return new Flag(name, Flag.NO_SHORTHAND, ValueType.BOOL, "true", summary);
     }
 
     /** The environment variable that sets a flag. */

@@ -2,6 +2,8 @@ package dev.pharos.cli.frame;
 
 import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.runtime.text.ByteTextDuration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -22,19 +24,17 @@ public record Flag(String name, char shorthand, ValueType type, String defaultVa
         UINT("uint"),
         DURATION("duration");
 
+        /** The name of the type on help pages; empty for a switch. */
         private final String label;
 
-        ValueType(String word) {
-            this.label = word;
-        }
-
-        /** The name of the type on help pages; empty for a switch. */
-        String label() {
-            return label;
+        ValueType(String label) {
+            this.label = label;
         }
     }
 
     public static final char NO_SHORTHAND = ' ';
+
+    public static final Flag HELP = bool("help", "print this help").withShorthand('h');
 
     public static Flag string(String name, String defaultValue, String description) {
         return new Flag(name, NO_SHORTHAND, ValueType.STRING, defaultValue, description);
@@ -95,41 +95,40 @@ public record Flag(String name, char shorthand, ValueType type, String defaultVa
         }
     }
 
-    /** Formats flags for a help page. */
-    public static final class FlagHelp {
-        private FlagHelp() {}
-
-        /** One line for each flag, with its type, summary and default value. */
-        public static String of(List<Flag> flags) {
-            List<String> signatures = flags.stream().map(FlagHelp::signature).toList();
-            int width = signatures.stream().mapToInt(String::length).max().orElse(0);
-            StringBuilder lines = new StringBuilder();
-            for (int i = 0; i < signatures.size(); i++) {
-                lines.append(signatures.get(i))
-                        .append(" ".repeat(width - signatures.get(i).length() + 3));
-                lines.append(flags.get(i).description())
-                        .append(defaultText(flags.get(i)))
-                        .append('\n');
-            }
-            return lines.toString();
+    /** Formats flags for a help page: one line for each, with its type, summary and default value. */
+    public static String help(List<Flag> flags) {
+        int width =
+                flags.stream().mapToInt(flag -> flag.signature().length()).max().orElse(0);
+        StringBuilder lines = new StringBuilder();
+        for (Flag flag : flags) {
+            lines.append(flag.signature())
+                    .append(" ".repeat(width - flag.signature().length() + 3));
+            lines.append(flag.description).append(flag.defaultText()).append('\n');
         }
+        return lines.toString();
+    }
 
-        private static String signature(Flag flag) {
-            String letter = flag.shorthand() == Flag.NO_SHORTHAND ? "    " : "-" + flag.shorthand() + ", ";
-            String word = flag.type().label();
-            return "  " + letter + "--" + flag.name() + (word.isEmpty() ? "" : " " + word);
-        }
+    /** Like {@link #help}, in alphabetical order and with {@link #HELP}. */
+    public static String sortedHelp(List<Flag> flags) {
+        List<Flag> all = new ArrayList<>(flags);
+        all.add(HELP);
+        all.sort(Comparator.comparing(Flag::name));
+        return help(all);
+    }
 
-        /** Empty if the default is the zero value of the type. */
-        private static String defaultText(Flag flag) {
-            String value = flag.defaultValue();
-            return switch (flag.type()) {
-                case STRING -> value.isEmpty() ? "" : " (default \"" + value + "\")";
-                case STRINGS -> value.isEmpty() ? "" : " (default [" + value + "])";
-                case BOOL -> value.equals("false") ? "" : " (default " + value + ")";
-                case INT, UINT -> value.equals("0") ? "" : " (default " + value + ")";
-                case DURATION -> " (default " + value + ")";
-            };
-        }
+    private String signature() {
+        String letter = shorthand == NO_SHORTHAND ? "    " : "-" + shorthand + ", ";
+        return "  " + letter + "--" + name + (type.label.isEmpty() ? "" : " " + type.label);
+    }
+
+    /** Empty if the default is the zero value of the type. */
+    private String defaultText() {
+        return switch (type) {
+            case STRING -> defaultValue.isEmpty() ? "" : " (default \"" + defaultValue + "\")";
+            case STRINGS -> defaultValue.isEmpty() ? "" : " (default [" + defaultValue + "])";
+            case BOOL -> defaultValue.equals("false") ? "" : " (default " + defaultValue + ")";
+            case INT, UINT -> defaultValue.equals("0") ? "" : " (default " + defaultValue + ")";
+            case DURATION -> " (default " + defaultValue + ")";
+        };
     }
 }

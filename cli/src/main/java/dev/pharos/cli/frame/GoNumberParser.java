@@ -16,10 +16,16 @@ public final class GoNumberParser {
      * @throws IllegalArgumentException with Go's error message
      */
     public static long parseInt(String text, int radix) {
-        BigInteger value = parseDigits("ParseInt", text, text.startsWith("-") || text.startsWith("+") ? 1 : 0, radix);
+        return parseSigned(text, radix, text);
+    }
+
+    /** @param given the text that an error quotes */
+    private static long parseSigned(String text, int radix, String given) {
+        String digits = text.startsWith("-") || text.startsWith("+") ? text.substring(1) : text;
+        BigInteger value = parseDigits("ParseInt", digits, radix, given);
         BigInteger signed = text.startsWith("-") ? value.negate() : value;
         if (signed.bitLength() > 63) {
-            throw error("ParseInt", text, "value out of range");
+            throw error("ParseInt", given, "value out of range");
         }
         return signed.longValue();
     }
@@ -30,7 +36,7 @@ public final class GoNumberParser {
      * @throws IllegalArgumentException with Go's error message
      */
     public static long parseUint(String text, int radix) {
-        BigInteger value = parseDigits("ParseUint", text, 0, radix);
+        BigInteger value = parseDigits("ParseUint", text, radix, text);
         if (value.compareTo(TWO_64) >= 0) {
             throw error("ParseUint", text, "value out of range");
         }
@@ -44,24 +50,19 @@ public final class GoNumberParser {
         String digits = text.startsWith("-") || text.startsWith("+") ? text.substring(1) : text;
         String sign = text.startsWith("-") ? "-" : "";
         String lower = digits.toLowerCase(Locale.ROOT);
-        try {
-            if (lower.startsWith("0x")) {
-                return parseInt(sign + digits.substring(2), 16);
-            }
-            if (lower.startsWith("0b")) {
-                return parseInt(sign + digits.substring(2), 2);
-            }
-            if (lower.startsWith("0o")) {
-                return parseInt(sign + digits.substring(2), 8);
-            }
-            if (digits.length() > 1 && digits.startsWith("0")) {
-                return parseInt(sign + digits.substring(1), 8);
-            }
-            return parseInt(sign + digits, 10);
-        } catch (IllegalArgumentException wrong) {
-            String reason = String.valueOf(wrong.getMessage());
-            throw error("ParseInt", text, reason.substring(reason.lastIndexOf(": ") + 2));
+        if (lower.startsWith("0x")) {
+            return parseSigned(sign + digits.substring(2), 16, text);
         }
+        if (lower.startsWith("0b")) {
+            return parseSigned(sign + digits.substring(2), 2, text);
+        }
+        if (lower.startsWith("0o")) {
+            return parseSigned(sign + digits.substring(2), 8, text);
+        }
+        if (digits.length() > 1 && digits.startsWith("0")) {
+            return parseSigned(sign + digits.substring(1), 8, text);
+        }
+        return parseSigned(sign + digits, 10, text);
     }
 
     /**
@@ -77,16 +78,16 @@ public final class GoNumberParser {
         };
     }
 
-    private static BigInteger parseDigits(String function, String text, int from, int radix) {
-        if (text.length() == from) {
-            throw error(function, text, "invalid syntax");
+    private static BigInteger parseDigits(String function, String digits, int radix, String given) {
+        if (digits.isEmpty()) {
+            throw error(function, given, "invalid syntax");
         }
-        for (int i = from; i < text.length(); i++) {
-            if (text.charAt(i) > 0x7f || Character.digit(text.charAt(i), radix) < 0) {
-                throw error(function, text, "invalid syntax");
+        for (int i = 0; i < digits.length(); i++) {
+            if (digits.charAt(i) > 0x7f || Character.digit(digits.charAt(i), radix) < 0) {
+                throw error(function, given, "invalid syntax");
             }
         }
-        return new BigInteger(text.substring(from), radix);
+        return new BigInteger(digits, radix);
     }
 
     private static IllegalArgumentException error(String function, String text, String reason) {

@@ -5,9 +5,9 @@ import dev.pharos.cli.frame.ProcessContext.Stream;
 import dev.pharos.cli.frame.output.OutputBuffer;
 import dev.pharos.cli.frame.output.ResponseFormat;
 import dev.pharos.cli.frame.output.ResponseFormat.ByteDisplay;
-import dev.pharos.cli.frame.output.ResponseFormats;
 import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.RpcClient;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.model.CallFailedException;
@@ -32,8 +32,15 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context of a running command: its arguments, the output, the client and the output format. The client and the
- * format are created on first use, so that a command can check its arguments before it connects. Not thread-safe.
+ * The context of a running command: its arguments, the output, the client and the output format.
+ *
+ * <p>The variables {@code ETCDCTL_*} are read, and the format and the client are created, on first use and in this
+ * order. So a command can check its arguments before it connects or asks for a password, and errors appear in the same
+ * order as in etcd's tool. Output is buffered; {@link #printDiagnostic} keeps the order of the two streams.
+ *
+ * <p>Not thread-safe: it belongs to the thread of the command. The thread that hints at an unreachable server has a
+ * buffer of its own. Once a command has called {@link #signals}, SIGINT and SIGTERM end the program only after the
+ * command has returned, so that it can release a lock or deregister a service.
  */
 public final class RunningCommand implements AutoCloseable {
     /** Longer than the default timeout, because commands with a timeout print their own hint. */
@@ -66,6 +73,23 @@ public final class RunningCommand implements AutoCloseable {
 
     public List<String> positional() {
         return arguments.positional();
+    }
+
+    /**
+     * The positional arguments.
+     *
+     * @throws ExitException with this message, unless there are exactly so many
+     */
+    public List<String> positional(int count, String message) {
+        if (positional().size() != count) {
+            throw ExitException.badArguments(message);
+        }
+        return positional();
+    }
+
+    /** The only positional argument; see {@link #positional(int, String)}. */
+    public String onlyArgument(String message) {
+        return positional(1, message).get(0);
     }
 
     public ProcessContext processContext() {
@@ -126,9 +150,7 @@ public final class RunningCommand implements AutoCloseable {
      */
     public ResponseFormat format() {
         if (format == null) {
-            ParsedArguments complete = withEnvironment();
-            ByteDisplay display = complete.isTrue("hex") ? ByteDisplay.HEX : ByteDisplay.PLAIN;
-            format = ResponseFormats.named(complete.string("write-out"), out, display)
+            format = ResponseFormat.named(withEnvironment().string("write-out"), out, display())
                     .orElseThrow(() -> new ExitException(ExitCode.BAD_FEATURE, "unsupported output format"));
         }
         return format;
@@ -136,7 +158,11 @@ public final class RunningCommand implements AutoCloseable {
 
     /** The simple format without keys. */
     public ResponseFormat valuesOnlyFormat() {
-        return ResponseFormats.valuesOnly(out, withEnvironment().isTrue("hex") ? ByteDisplay.HEX : ByteDisplay.PLAIN);
+        return ResponseFormat.valuesOnly(out, display());
+    }
+
+    private ByteDisplay display() {
+        return withEnvironment().isTrue("hex") ? ByteDisplay.HEX : ByteDisplay.PLAIN;
     }
 
     /**
@@ -153,6 +179,11 @@ public final class RunningCommand implements AutoCloseable {
             authenticate(made);
         }
         return client;
+    }
+
+    /** The calls of {@link #client()}. */
+    public RpcClient rpc() throws InterruptedException {
+        return client().rpc();
     }
 
     /** Prints a hint if no server answers for a while. Commands without a timeout would stay silent otherwise. */
@@ -274,7 +305,7 @@ public final class RunningCommand implements AutoCloseable {
         } catch (ExecutionException failed) {
             throw toExitException(ExitCode.ERROR, failed);
         } catch (TimeoutException silence) {
-            throw new ExitException(ExitCode.ERROR, EtcdError.CONTEXT_CANCELED.message());
+            throw ExitException.error(EtcdError.CONTEXT_CANCELED.message());
         }
     }
 

@@ -241,7 +241,13 @@ public final class ShellCompletion {
      */
     public record CompletionNode(List<String> path, List<Choice> arguments, List<Choice> flags) {
         /** A possible completion with its description. */
-        public record Choice(String text, String description) {}
+        public record Choice(String text, String description) {
+            public static List<Choice> ofFlags(List<Flag> flags) {
+                return flags.stream()
+                        .map(flag -> new Choice("--" + flag.name(), flag.description()))
+                        .toList();
+            }
+        }
 
         public CompletionNode {
             path = List.copyOf(path);

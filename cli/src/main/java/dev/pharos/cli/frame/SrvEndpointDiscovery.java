@@ -1,9 +1,7 @@
 package dev.pharos.cli.frame;
 
 import dev.pharos.cli.frame.output.OutputBuffer;
-import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
-import dev.pharos.wire.internal.SrvRecord;
 import dev.pharos.wire.internal.SrvResolver;
 import dev.pharos.wire.internal.SrvResolver.SrvLookupException;
 import java.util.ArrayList;
@@ -54,7 +52,7 @@ public final class SrvEndpointDiscovery {
         lookUp("_etcd-client-ssl" + service, HTTPS, found, failures);
         lookUp("_etcd-client" + service, HTTP, found, failures);
         if (failures.size() == 2) {
-            throw new ExitException(ExitCode.ERROR, "dns lookup errors: " + String.join(" and ", failures));
+            throw ExitException.error("dns lookup errors: " + String.join(" and ", failures));
         }
         if (!arguments.isTrue("insecure-discovery")) {
             found.removeIf(this::isInsecure);
@@ -64,17 +62,11 @@ public final class SrvEndpointDiscovery {
 
     private void lookUp(String service, String scheme, List<String> found, List<String> failures) {
         try {
-            resolver.places(service).stream()
-                    .map(record -> scheme + hostAndPort(record))
-                    .forEach(found::add);
+            // The host name ends with a dot, as in the output of etcd's tool.
+            resolver.places(service).forEach(record -> found.add(scheme + record.host() + ".:" + record.port()));
         } catch (SrvLookupException lookupException) {
             failures.add(String.valueOf(lookupException.getMessage()));
         }
-    }
-
-    /** The host name ends with a dot, as in the output of etcd's tool. */
-    private static String hostAndPort(SrvRecord record) {
-        return record.host() + ".:" + record.port();
     }
 
     private boolean isInsecure(String endpoint) {

@@ -4,7 +4,6 @@ import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
-import dev.pharos.cli.frame.Flag.FlagHelp;
 import dev.pharos.cli.frame.ShellCompletion.CompletionNode;
 import dev.pharos.cli.frame.ShellCompletion.CompletionNode.Choice;
 import dev.pharos.cli.pharos.backup.BackupCommands;
@@ -15,19 +14,11 @@ import dev.pharos.cli.pharos.config.ConfigCommands;
 import dev.pharos.cli.pharos.operate.DoctorCommand;
 import dev.pharos.cli.pharos.operate.QuotaCommands;
 import dev.pharos.cli.pharos.operate.TopCommand;
-import dev.pharos.cli.pharos.services.AdjustInstanceCommand;
-import dev.pharos.cli.pharos.services.GrantServiceCommand;
-import dev.pharos.cli.pharos.services.ListServicesCommand;
-import dev.pharos.cli.pharos.services.RegisterServiceCommand;
-import dev.pharos.cli.pharos.services.ResetInstanceCommand;
-import dev.pharos.cli.pharos.services.ServiceSettingsCommand;
+import dev.pharos.cli.pharos.services.ServiceCommands;
 import dev.pharos.cli.pharos.services.ServicesContext;
-import dev.pharos.cli.pharos.services.ShowServiceCommand;
 import dev.pharos.cli.pharos.services.SitesCommand;
-import dev.pharos.cli.pharos.services.WatchServicesCommand;
 import dev.pharos.runtime.text.AlignedColumns;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,7 +29,6 @@ import java.util.stream.Stream;
  * @param flags those that all its commands have
  */
 public record CommandGroup(String name, String summary, List<Flag> flags, List<Command> commands) {
-    static final Flag HELP = Flag.bool("help", "print this help").withShorthand('h');
 
     /** Returns the group of this name. The classes of the others are not loaded. */
     static Optional<CommandGroup> named(String name) {
@@ -47,7 +37,8 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
             case "sites" -> Optional.of(sites());
             case "config" ->
                 Optional.of(new CommandGroup(name, ConfigCommands.SUMMARY, ConfigCommands.FLAGS, ConfigCommands.all()));
-            case "cluster" -> Optional.of(cluster());
+            case "cluster" ->
+                Optional.of(new CommandGroup(name, ClusterCommand.SUMMARY, ClusterCommand.FLAGS, ClusterCommand.all()));
             case "doctor" -> Optional.of(single(name, ServicesContext.FLAGS, new DoctorCommand()));
             case "top" -> Optional.of(single(name, ServicesContext.CONNECTION_FLAGS, new TopCommand()));
             case "quota" -> Optional.of(quota());
@@ -78,17 +69,7 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
                 "Shows and manages the services in a registry.\n"
                         + "Variables such as ETCDCTL_ENDPOINTS set the connection, too; a flag beats them.",
                 ServicesContext.FLAGS,
-                List.of(
-                        new ListServicesCommand(),
-                        new ShowServiceCommand(),
-                        new WatchServicesCommand(),
-                        new RegisterServiceCommand(),
-                        AdjustInstanceCommand.drain(),
-                        AdjustInstanceCommand.offline(),
-                        AdjustInstanceCommand.weight(),
-                        new ResetInstanceCommand(),
-                        new ServiceSettingsCommand(),
-                        new GrantServiceCommand()));
+                ServiceCommands.all());
     }
 
     private static CommandGroup sites() {
@@ -98,10 +79,6 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
                         + "Links run in agents: pharos agent --site b --import a=URLS. See docs/operate/sites.md.",
                 ServicesContext.FLAGS,
                 SitesCommand.all());
-    }
-
-    private static CommandGroup cluster() {
-        return new CommandGroup("cluster", ClusterCommand.SUMMARY, ClusterCommand.FLAGS, ClusterCommand.all());
     }
 
     Optional<Command> command(String path) {
@@ -141,13 +118,10 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
                 Flags of all commands:
                 %s
                 Run 'pharos help %2$s COMMAND' for the arguments and flags of a command.
-                """.formatted(summary, name, list, FlagHelp.of(flags));
+                """.formatted(summary, name, list, Flag.help(flags));
     }
 
     String help(CommandSyntax syntax) {
-        List<Flag> own = new ArrayList<>(syntax.flags());
-        own.add(HELP);
-        own.sort(Comparator.comparing(Flag::name));
         return """
                 %s
 
@@ -161,10 +135,10 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
                         syntax.summary(),
                         name,
                         (syntax.path() + " [flags] " + syntax.arguments()).strip(),
-                        FlagHelp.of(own),
+                        Flag.sortedHelp(syntax.flags()),
                         syntax.path().isEmpty()
                                 ? "Flags for the connection and the output:\n"
-                                        + FlagHelp.of(flags).stripTrailing()
+                                        + Flag.help(flags).stripTrailing()
                                 : "Run 'pharos help " + name + "' for the flags of all commands.");
     }
 
@@ -180,16 +154,12 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
                             .filter(word -> !word.isEmpty())
                             .toList(),
                     List.of(),
-                    choices(Stream.concat(syntax.flags().stream(), flags.stream()))));
+                    Choice.ofFlags(Stream.concat(syntax.flags().stream(), flags.stream())
+                            .toList())));
         }
         if (command("").isEmpty()) {
-            nodes.add(0, new CompletionNode(List.of("pharos", name), names, choices(flags.stream())));
+            nodes.add(0, new CompletionNode(List.of("pharos", name), names, Choice.ofFlags(flags)));
         }
         return nodes;
-    }
-
-    private static List<Choice> choices(Stream<Flag> some) {
-        return some.map(flag -> new Choice("--" + flag.name(), flag.description()))
-                .toList();
     }
 }

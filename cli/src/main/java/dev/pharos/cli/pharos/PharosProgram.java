@@ -100,7 +100,7 @@ public final class PharosProgram extends CommandLineProgram {
     private int execute(CommandGroup group, Command command, List<String> arguments) throws InterruptedException {
         CommandSyntax syntax = command.syntax();
         List<Flag> flags = new ArrayList<>(syntax.flags());
-        flags.add(CommandGroup.HELP);
+        flags.add(Flag.HELP);
         flags.addAll(group.flags());
         try {
             ParsedArguments parsed = ArgumentParser.parse(flags, command.normalize(arguments));
@@ -134,7 +134,7 @@ public final class PharosProgram extends CommandLineProgram {
                 .forEach(name -> nodes.add(new CompletionNode(List.of("pharos", name), List.of(), List.of())));
         COMMANDS.forEach(
                 command -> CommandGroup.named(command.text()).ifPresent(group -> nodes.addAll(group.completion())));
-        List<Choice> help = List.of(new Choice("--help", CommandGroup.HELP.description()));
+        List<Choice> help = Choice.ofFlags(List.of(Flag.HELP));
         return printPage(new ShellCompletion("pharos", nodes, help).script(arguments.get(0)));
     }
 

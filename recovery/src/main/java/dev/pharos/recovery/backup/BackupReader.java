@@ -33,7 +33,16 @@ import java.util.function.Consumer;
 
 /**
  * Finds the state of a moment in a backup: the last snapshot before it, and the changes from there on. It returns
- * exactly that state, or fails and says which moment can be restored instead. One thread.
+ * exactly that state, or fails and says which moment can be restored instead.
+ *
+ * <p>A backup is read when something has gone wrong, so any of its files may be damaged or missing. If a snapshot is,
+ * the reader tries the one before it. A damaged file of changes is skipped, because files may overlap; each one says
+ * where it begins, so the next one shows whether there is a gap. Such problems are collected, and become warnings if
+ * the moment is reached without those files, and the causes of the failure otherwise. An earlier state is never passed
+ * off as the latest one: the archive names its newest file, and the changes must lead that far.
+ *
+ * <p>The snapshot and the changes stay in temporary files, so a store may be larger than the heap. One thread applies
+ * the changes in order, while a small pool fetches the next files, which hides the latency of S3.
  */
 public final class BackupReader {
     private static final Duration AWAY_TOLERANCE = Duration.ofSeconds(1);
@@ -123,7 +132,7 @@ public final class BackupReader {
             throws IOException {
         if (moment instanceof Moment.Time) {
             throw ExitException.badArguments(ByteText.ofUnicode(
-                    file + " is a snapshot, which has no times; give a revision, or the" + " folder of pharos backup"));
+                    file + " is a snapshot, which has no times; give a revision, or the folder of pharos backup"));
         }
         long bytes = Files.size(file);
         if (!SnapshotFileDigest.hasDigest(file)

@@ -44,10 +44,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a backup current: asks the cluster for its changes every second, stores them every few seconds, and takes a
- * snapshot now and then. It buffers only one file for an outage, because the cluster keeps its history: after any
- * failure, and after a restart, it goes on from the end of the archive.
+ * snapshot now and then.
  *
- * <p>One thread, and another one for deletions and the snapshots within a series, during which the changes go on.
+ * <pre>
+ *   cluster -> ContinuousBackup -> BackupArchive -> BackupReader -> StoreImage -> NewCluster -> data directories
+ *   stopped members -> QuorumRecovery ----------------------------------^
+ * </pre>
+ *
+ * <p>The archive is the only durable state. {@code stored} is the position at which it ends, and {@code pending} has
+ * the changes that follow it without a gap. That is at most one file, even during an outage, because the cluster keeps
+ * its history: after any failure, and after a restart, the backup continues from the end of the archive. If the cluster
+ * cannot continue from there, for example after a compaction or a restore, a new series begins with a snapshot. A
+ * revision never means two things in one archive, so a cluster that is not a successor of the last one is refused.
+ *
+ * <p>The caller's thread owns the state. A second thread deletes old files and takes the snapshots within a series,
+ * during which the changes continue; {@code snapshotDue} is the only mutable field that it uses.
  */
 public final class ContinuousBackup implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);

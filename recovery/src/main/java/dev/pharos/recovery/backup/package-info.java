@@ -1,10 +1,6 @@
 /**
- * Continuous backups, and new clusters from a backup or from the survivors of a lost quorum.
- *
- * <pre>
- *   cluster -> ContinuousBackup -> BackupArchive -> BackupReader -> StoreImage -> NewCluster -> data directories
- *   stopped members -> QuorumRecovery ----------------------------------^
- * </pre>
+ * Continuous backups, and new clusters from a backup or from the survivors of a lost quorum. {@link ContinuousBackup}
+ * shows how the classes work together.
  */
 @NullMarked
 package dev.pharos.recovery.backup;

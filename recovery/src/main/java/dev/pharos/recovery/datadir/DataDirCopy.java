@@ -13,11 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Copies the data directory of a member. The copy is the same member, with the same ids. */
 public final class DataDirCopy {
@@ -205,10 +203,7 @@ public final class DataDirCopy {
 
     private void copyFile(Path source, Path target) throws IOException {
         try (FileChannel in = FileChannel.open(source, StandardOpenOption.READ);
-                FileChannel out = FileChannel.open(
-                        target,
-                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+                FileChannel out = UnfinishedFiles.create(target)) {
             long position = 0;
             long size = in.size();
             long end = mayBeRunning && source.toString().endsWith(".wal") ? endOfRecords(in) : size;

@@ -62,6 +62,13 @@ public final class DatabaseFileReader {
         }
     }
 
+    /** The bucket with the history of the keys. */
+    static StoredBucket keyBucket(BoltDatabase db) {
+        return db.bucket("key")
+                .orElseThrow(
+                        () -> ExitException.error("the file has no bucket \"key\", so it is not a database of etcd"));
+    }
+
     /** All rows of a bucket, which must be small; empty if there is no such bucket. */
     public static Map<String, byte[]> rows(BoltDatabase db, String bucket) {
         Map<String, byte[]> rows = new TreeMap<>();

@@ -1,18 +1,19 @@
 package dev.pharos.recovery.datadir;
 
+import dev.pharos.kvstore.bbolt.BoltDatabase;
 import dev.pharos.kvstore.bbolt.BoltDatabaseWriter;
 import dev.pharos.kvstore.bbolt.BucketRows;
 import dev.pharos.runtime.text.ProgressLine;
+import dev.pharos.wire.internal.DurableFiles;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Function;
 
 /** Writes buckets into a new database file, which has no free pages. */
 public final class DatabaseWriter {
@@ -21,10 +22,7 @@ public final class DatabaseWriter {
     /** Creates the file, readable by its owner only, syncs it and returns its size in bytes. */
     public static long write(List<BucketRows> buckets, Path file, ProgressLine progress) throws IOException {
         BoltDatabaseWriter plan = BoltDatabaseWriter.of(buckets);
-        try (FileChannel channel = FileChannel.open(
-                        file,
-                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        try (FileChannel channel = UnfinishedFiles.create(file);
                 OutputStream out = new ProgressStream(Channels.newOutputStream(channel), plan.sizeBytes(), progress)) {
             plan.writeTo(out);
             channel.force(true);
@@ -32,6 +30,39 @@ public final class DatabaseWriter {
             progress.clear();
         }
         return plan.sizeBytes();
+    }
+
+    /**
+     * Replaces a file atomically, when the new one is complete. The caller holds the lock of the data directory.
+     *
+     * @param content the buckets of the new file; they may read from the old one
+     * @return the size of the new file in bytes
+     */
+    static long rewrite(Path database, Function<BoltDatabase, List<BucketRows>> content, ProgressLine progress)
+            throws IOException {
+        Path unfinished = UnfinishedFiles.unfinished(database);
+        UnfinishedFiles.delete(unfinished);
+        boolean done = false;
+        try {
+            long size = DatabaseFileReader.read(
+                    database,
+                    db -> writeUnchecked(new RowProgress(db, progress).watch(content.apply(db)), unfinished, progress));
+            DurableFiles.rename(unfinished, database);
+            done = true;
+            return size;
+        } finally {
+            if (!done) {
+                UnfinishedFiles.delete(unfinished);
+            }
+        }
+    }
+
+    private static long writeUnchecked(List<BucketRows> buckets, Path file, ProgressLine progress) {
+        try {
+            return write(buckets, file, progress);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     private static final class ProgressStream extends FilterOutputStream {

@@ -47,9 +47,7 @@ public final class HashKvReader {
     }
 
     private static KeyBucketRows records(BoltDatabase db) {
-        StoredBucket bucket = db.bucket("key")
-                .orElseThrow(
-                        () -> ExitException.error("the file has no bucket \"key\", so it is not a database of etcd"));
+        StoredBucket bucket = DatabaseFileReader.keyBucket(db);
         return visitor -> {
             try (BucketCursor row = bucket.rows()) {
                 boolean more = true;

@@ -13,6 +13,8 @@ import java.util.Optional;
 
 /** The data directory of a stopped member. */
 record MemberDataDir(Path root, Owner owner) {
+    private static final int CONFLICT_EXIT_CODE = 75;
+
     /** The server that wrote the data directory. */
     enum Owner {
         PHAROS,
@@ -65,9 +67,9 @@ record MemberDataDir(Path root, Owner owner) {
      * @throws ExitException if the member is running
      */
     void runLocked(Task task) throws IOException {
-        DataDirProcessLock lock = switch (owner) {
-            case PHAROS -> DataDirProcessLock.ofPharos(member());
-            case ETCD -> DataDirProcessLock.ofEtcd(database());
+        DiskLock lock = switch (owner) {
+            case PHAROS -> lockPharos(member());
+            case ETCD -> lockEtcd(database());
         };
         try {
             task.run();
@@ -76,71 +78,53 @@ record MemberDataDir(Path root, Owner owner) {
         }
     }
 
-    /** A lock on a data directory, which keeps a server from starting on it. */
-    private static final class DataDirProcessLock {
-        private static final int CONFLICT_EXIT_CODE = 75;
-
-        private final Runnable release;
-
-        private DataDirProcessLock(Runnable release) {
-            this.release = release;
+    private static DiskLock lockPharos(Path member) {
+        try {
+            return FileSystemDisk.at(member).lock();
+        } catch (StorageException locked) {
+            throw ExitException.error(locked.getMessage() + "; stop the member first");
         }
+    }
 
-        static DataDirProcessLock ofPharos(Path member) {
-            try {
-                DiskLock lock = FileSystemDisk.at(member).lock();
-                return new DataDirProcessLock(lock::close);
-            } catch (StorageException locked) {
-                throw ExitException.error(locked.getMessage() + "; stop the member first");
+    /**
+     * Takes the lock of etcd, which is a {@code flock}. The JVM has no call for it, so the program {@code flock}
+     * holds it until its input ends.
+     */
+    private static DiskLock lockEtcd(Path database) {
+        List<String> command = List.of(
+                "flock",
+                "--exclusive",
+                "--nonblock",
+                "--conflict-exit-code",
+                Integer.toString(CONFLICT_EXIT_CODE),
+                database.toString(),
+                "sh",
+                "-c",
+                "echo; cat");
+        try {
+            Process holder = new ProcessBuilder(command)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            if (holder.getInputStream().read() != '\n') {
+                end(holder);
+                throw ExitException.error(database + " is in use by another process; stop the etcd first");
             }
+            return () -> end(holder);
+        } catch (IOException missing) {
+            throw ExitException.error("cannot start the program flock, which checks whether an etcd uses " + database
+                    + "; install util-linux");
         }
+    }
 
-        /**
-         * Takes the lock of etcd, which is a {@code flock}. The JVM has no call for it, so the program {@code flock}
-         * holds it until its input ends.
-         */
-        static DataDirProcessLock ofEtcd(Path database) {
-            List<String> command = List.of(
-                    "flock",
-                    "--exclusive",
-                    "--nonblock",
-                    "--conflict-exit-code",
-                    Integer.toString(CONFLICT_EXIT_CODE),
-                    database.toString(),
-                    "sh",
-                    "-c",
-                    "echo; cat");
-            try {
-                Process holder = new ProcessBuilder(command)
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-                boolean isHeld = holder.getInputStream().read() == '\n';
-                DataDirProcessLock lock = new DataDirProcessLock(() -> end(holder));
-                if (!isHeld) {
-                    lock.close();
-                    throw ExitException.error(database + " is in use by another process; stop the etcd first");
-                }
-                return lock;
-            } catch (IOException missing) {
-                throw ExitException.error("cannot start the program flock, which checks whether an etcd uses "
-                        + database + "; install util-linux");
-            }
-        }
-
-        private static void end(Process holder) {
-            try {
-                holder.getOutputStream().close();
-                holder.waitFor();
-            } catch (IOException gone) {
-                holder.destroy();
-            } catch (InterruptedException stopping) {
-                holder.destroy();
-                Thread.currentThread().interrupt();
-            }
-        }
-
-        void close() {
-            release.run();
+    private static void end(Process holder) {
+        try {
+            holder.getOutputStream().close();
+            holder.waitFor();
+        } catch (IOException gone) {
+            holder.destroy();
+        } catch (InterruptedException stopping) {
+            holder.destroy();
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -20,15 +20,7 @@ import java.util.List;
 public final class OfflineDefragmentation {
     private static final String CALLER = "backend/defrag";
 
-    private final MemberDataDir member;
-    private final ToolLog log;
-    private final ProgressLine progress;
-
-    private OfflineDefragmentation(MemberDataDir member, ToolLog log, ProgressLine progress) {
-        this.member = member;
-        this.log = log;
-        this.progress = progress;
-    }
+    private OfflineDefragmentation() {}
 
     /**
      * Defragments the data directory.
@@ -38,7 +30,7 @@ public final class OfflineDefragmentation {
     public static void run(Path dataDir, ToolLog log, ProgressLine progress) {
         try {
             MemberDataDir member = MemberDataDir.at(dataDir);
-            member.runLocked(new OfflineDefragmentation(member, log, progress)::run);
+            member.runLocked(() -> defragment(member, log, progress));
         } catch (ExitException failure) {
             throw failed(dataDir, failure.text());
         } catch (IOException failure) {
@@ -54,13 +46,13 @@ public final class OfflineDefragmentation {
         return ExitException.error("Failed to defragment etcd data[" + dataDir + "] (" + reason + ")");
     }
 
-    private void run() throws IOException {
+    private static void defragment(MemberDataDir member, ToolLog log, ProgressLine progress) throws IOException {
         Path storage = member.owner() == MemberDataDir.Owner.PHAROS ? member.store() : member.database();
         long before = bytes(storage);
         log.info(CALLER, "defragmenting", sizes(storage, before));
         switch (member.owner()) {
             case PHAROS -> rewriteStore(storage);
-            case ETCD -> DatabaseRewrite.run(storage, db -> List.copyOf(db.buckets()), progress);
+            case ETCD -> DatabaseWriter.rewrite(storage, db -> List.copyOf(db.buckets()), progress);
         }
         long after = bytes(storage);
         log.info(

@@ -54,6 +54,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
@@ -150,11 +151,11 @@ public final class SnapshotRestore {
     }
 
     private static String byteList(Bytes digest) {
-        StringBuilder text = new StringBuilder("[");
+        StringJoiner text = new StringJoiner(" ", "[", "]");
         for (byte each : digest.toByteArray()) {
-            text.append(text.length() == 1 ? "" : " ").append(Byte.toUnsignedInt(each));
+            text.add(Integer.toString(Byte.toUnsignedInt(each)));
         }
-        return text.append(']').toString();
+        return text.toString();
     }
 
     private void write(RestoredCluster cluster) throws IOException {
@@ -172,8 +173,8 @@ public final class SnapshotRestore {
     private void writeDatabase(BoltDatabase db, RestoredCluster cluster, Path file) {
         try {
             log.info(CALLER, "Trimming membership information from the backend...", new Fields());
-            RestoredBuckets buckets = RestoredBuckets.of(db, cluster);
-            if (options.bump() > 0) {
+            RestoredBuckets buckets = new RestoredBuckets(db, cluster);
+            if (options.numbers().bump() > 0) {
                 bumpRevision(buckets);
             }
             DatabaseWriter.write(new RowProgress(db, progress).watch(buckets.all()), file, progress);
@@ -186,17 +187,17 @@ public final class SnapshotRestore {
 
     private void bumpRevision(RestoredBuckets buckets) {
         long latest = buckets.lastRevision();
-        long raised = latest + options.bump();
+        long raised = latest + options.numbers().bump();
         if (raised < latest) {
-            throw ExitException.badArguments(
-                    "--bump-revision " + options.bump() + " is too large; the latest revision is already " + latest);
+            throw ExitException.badArguments("--bump-revision "
+                    + options.numbers().bump() + " is too large; the latest revision is already " + latest);
         }
         log.info(
                 CALLER,
                 "bumping latest revision",
                 new Fields()
                         .with("latest-revision", latest)
-                        .with("bump-amount", options.bump())
+                        .with("bump-amount", options.numbers().bump())
                         .with("new-latest-revision", raised));
         buckets.raiseTo(raised);
         log.info(CALLER, "marking revision compacted", new Fields().with("revision", raised));
@@ -240,7 +241,7 @@ public final class SnapshotRestore {
 
     private void log(String message) {
         Path dataDir = options.dataDir();
-        Path walDir = options.walDir().orElse(dataDir.resolve("member").resolve("wal"));
+        Path walDir = options.walDir().orElse(member().resolve("wal"));
         log.info(
                 CALLER,
                 message,
@@ -248,8 +249,8 @@ public final class SnapshotRestore {
                         .with("path", snapshot)
                         .with("wal-dir", walDir)
                         .with("data-dir", dataDir)
-                        .with("snap-dir", dataDir.resolve("member").resolve("snap"))
-                        .with("initial-memory-map-size", options.mapBytes()));
+                        .with("snap-dir", member().resolve("snap"))
+                        .with("initial-memory-map-size", options.numbers().mapBytes()));
     }
 
     private void logAddedMember(RestoredCluster cluster, ClusterMember member) {
@@ -292,14 +293,6 @@ public final class SnapshotRestore {
          */
         public record Numbers(long bump, long mapBytes) {}
 
-        long bump() {
-            return numbers.bump();
-        }
-
-        long mapBytes() {
-            return numbers.mapBytes();
-        }
-
         /** Whether to check the digest at the end of the snapshot. */
         public enum HashCheck {
             REQUIRED,
@@ -329,23 +322,13 @@ public final class SnapshotRestore {
         private final StoredBucket keyBucket;
         private final Map<String, byte[]> meta;
 
-        private RestoredBuckets(BoltDatabase source) {
-            this.keyBucket = source.bucket(KEY)
-                    .orElseThrow(() ->
-                            ExitException.error("the file has no bucket \"key\", so it is not a database of etcd"));
+        /** Replaces the membership, and sets the applied index to the end of the new cluster's log. */
+        RestoredBuckets(BoltDatabase source, RestoredCluster cluster) {
+            this.keyBucket = DatabaseFileReader.keyBucket(source);
             this.meta = DatabaseFileReader.rows(source, META);
             BUCKETS.forEach(name -> buckets.put(name, new InMemoryBucket(name, Map.of())));
             source.buckets().forEach(bucket -> buckets.put(bucket.name(), bucket));
-        }
 
-        /** Replaces the membership, and sets the applied index to the end of the new cluster's log. */
-        static RestoredBuckets of(BoltDatabase source, RestoredCluster cluster) {
-            RestoredBuckets restored = new RestoredBuckets(source);
-            restored.setCluster(cluster);
-            return restored;
-        }
-
-        private void setCluster(RestoredCluster cluster) {
             Map<String, byte[]> members = new TreeMap<>();
             for (ClusterMember member : cluster.members()) {
                 members.put(member.hexId(), MemberJson.write(member).getBytes(UTF_8));

@@ -128,7 +128,7 @@ public final class StorageMigration {
         }
         refusal.ifPresent(reason ->
                 log.info(CALLER, "normal migrate failed, trying with force", new Fields().with("error", reason)));
-        DatabaseRewrite.run(directory.database(), this::migrated, progress);
+        DatabaseWriter.rewrite(directory.database(), this::migrated, progress);
         if (refusal.isEmpty()) {
             log.info(CALLER, "updated storage version", new Fields().with("new-storage-version", target.text()));
         } else if (target.isWritten()) {

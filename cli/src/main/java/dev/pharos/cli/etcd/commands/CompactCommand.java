@@ -5,10 +5,8 @@ import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.GoNumberParser;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
-import java.util.List;
 
 /** {@code compaction}: compacts the history of keys up to a revision. */
 public final class CompactCommand implements Command {
@@ -23,23 +21,20 @@ public final class CompactCommand implements Command {
 
     @Override
     public void run(RunningCommand command) throws InterruptedException {
-        List<String> positional = command.positional();
-        if (positional.size() != 1) {
-            throw ExitException.badArguments("compaction command needs 1 argument");
-        }
+        long revision = revision(command.onlyArgument("compaction command needs 1 argument"));
         CompactionRequest request = CompactionRequest.newBuilder()
-                .setRevision(revision(positional.get(0)))
+                .setRevision(revision)
                 .setPhysical(command.arguments().isTrue("physical"))
                 .build();
-        command.await(command.client().rpc().kv().compact(request, command.timeout()));
-        command.out().line("compacted revision " + request.getRevision());
+        command.await(command.rpc().kv().compact(request, command.timeout()));
+        command.out().line("compacted revision " + revision);
     }
 
     private static long revision(String digits) {
         try {
             return GoNumberParser.parseInt(digits, 10);
         } catch (IllegalArgumentException wrong) {
-            throw new ExitException(ExitCode.ERROR, String.valueOf(wrong.getMessage()));
+            throw ExitException.error(String.valueOf(wrong.getMessage()));
         }
     }
 }

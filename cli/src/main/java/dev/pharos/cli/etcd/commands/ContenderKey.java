@@ -8,7 +8,6 @@ import dev.pharos.client.internal.watch.WatchQueue;
 import dev.pharos.client.lease.AsyncLeases;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseState;
-import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.ShutdownSignals;
 import dev.pharos.runtime.text.ByteText;
@@ -116,7 +115,7 @@ final class ContenderKey implements AutoCloseable {
                 before = predecessor();
             }
             if (isLost() || get().getKvsCount() == 0) {
-                throw new ExitException(ExitCode.ERROR, EtcdError.LOCK_SESSION_EXPIRED.message());
+                throw ExitException.error(EtcdError.LOCK_SESSION_EXPIRED.message());
             }
             reached = true;
         } finally {
@@ -150,10 +149,10 @@ final class ContenderKey implements AutoCloseable {
             boolean isThere = true;
             while (isThere) {
                 if (signals.isReceived()) {
-                    throw new ExitException(ExitCode.ERROR, EtcdError.CONTEXT_CANCELED.message());
+                    throw ExitException.error(EtcdError.CONTEXT_CANCELED.message());
                 }
                 if (isLost()) {
-                    throw new ExitException(ExitCode.ERROR, EtcdError.LOCK_SESSION_EXPIRED.message());
+                    throw ExitException.error(EtcdError.LOCK_SESSION_EXPIRED.message());
                 }
                 Optional<WatchNotification> delivery = watchQueue.take(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 // The end of the watch ends the wait, too: the caller then reads the queue again.

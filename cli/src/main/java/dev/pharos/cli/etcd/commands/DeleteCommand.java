@@ -35,7 +35,7 @@ public final class DeleteCommand implements Command {
         if (positional.size() > 1 && !command.arguments().isTrue("range")) {
             warnAndWait(command, positional.get(0), positional.get(1));
         }
-        command.format().deleted(command.await(command.client().rpc().kv().delete(request, command.timeout())));
+        command.format().deleted(command.await(command.rpc().kv().delete(request, command.timeout())));
     }
 
     /** Gives a user who meant two keys, not a range, time to interrupt the command. */

@@ -8,7 +8,6 @@ import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.client.internal.watch.WatchNotification;
 import dev.pharos.client.internal.watch.WatchQueue;
-import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.ShutdownSignals;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
@@ -67,7 +66,7 @@ public final class ElectCommand implements Command {
             command.format().range(key.get());
             command.out().flush();
             if (!key.awaitShutdownOrLoss(signals)) {
-                throw new ExitException(ExitCode.ERROR, "elect: session expired");
+                throw ExitException.error("elect: session expired");
             }
             key.delete();
         }
@@ -108,7 +107,7 @@ public final class ElectCommand implements Command {
                     .setSortOrder(SortOrder.ASCEND)
                     .setLimit(1)
                     .build();
-            return command.await(command.client().rpc().kv().range(request, command.unlimited()));
+            return command.await(command.rpc().kv().range(request, command.unlimited()));
         }
 
         private void print(RangeResponse leader) {
@@ -122,7 +121,7 @@ public final class ElectCommand implements Command {
                     .setKey(key)
                     .setStartRevision(from)
                     .build();
-            try (WatchQueue watchQueue = command.client().rpc().watchQueue()) {
+            try (WatchQueue watchQueue = command.rpc().watchQueue()) {
                 watchQueue.open(request);
                 Optional<WatchResponse> response = next(watchQueue);
                 while (response.isPresent()) {
@@ -150,7 +149,7 @@ public final class ElectCommand implements Command {
                     .setRangeEnd(range.rangeEnd())
                     .setStartRevision(from)
                     .build();
-            try (WatchQueue watchQueue = command.client().rpc().watchQueue()) {
+            try (WatchQueue watchQueue = command.rpc().watchQueue()) {
                 watchQueue.open(request);
                 Optional<WatchResponse> response = next(watchQueue);
                 while (response.isPresent()
@@ -167,7 +166,7 @@ public final class ElectCommand implements Command {
                 Optional<WatchNotification> delivery = watchQueue.take(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 if (delivery.isPresent()) {
                     if (delivery.get().failure().isPresent()) {
-                        throw new ExitException(ExitCode.ERROR, "elect: observer lost");
+                        throw ExitException.error("elect: observer lost");
                     }
                     return delivery.get().isEnd()
                             ? Optional.empty()

@@ -62,7 +62,7 @@ public final class GetCommand implements Command {
     }
 
     private static RangeResponse fetch(RunningCommand command, RangeRequest request) throws InterruptedException {
-        return command.await(command.client().rpc().kv().range(request, command.timeout()));
+        return command.await(command.rpc().kv().range(request, command.timeout()));
     }
 
     /** Merges the parts of a stream, because the output formats expect a single response. */
@@ -70,8 +70,7 @@ public final class GetCommand implements Command {
         RangeResponse.Builder whole = RangeResponse.newBuilder();
         Duration time = command.timeout();
         long start = System.nanoTime();
-        try (ResponseStream<RangeStreamResponse> stream =
-                command.client().rpc().kv().rangeStream(request)) {
+        try (ResponseStream<RangeStreamResponse> stream = command.rpc().kv().rangeStream(request)) {
             Optional<RangeStreamResponse> piece = stream.next(time);
             while (piece.isPresent()) {
                 whole.mergeFrom(piece.get().getRangeResponse());
@@ -110,7 +109,7 @@ public final class GetCommand implements Command {
                 .build();
     }
 
-    private static boolean isSerializable(ParsedArguments arguments) {
+    static boolean isSerializable(ParsedArguments arguments) {
         return switch (arguments.string("consistency")) {
             case "s" -> true;
             case "l" -> false;

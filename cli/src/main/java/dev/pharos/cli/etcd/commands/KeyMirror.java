@@ -9,7 +9,6 @@ import dev.pharos.client.Client;
 import dev.pharos.client.internal.watch.WatchNotification;
 import dev.pharos.client.internal.watch.WatchQueue;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.ProgressLine;
@@ -147,7 +146,7 @@ final class KeyMirror {
                 report();
                 if (delivery.isPresent()) {
                     if (delivery.get().isEnd()) {
-                        throw new ExitException(ExitCode.ERROR, cancelReason(delivery.get()));
+                        throw ExitException.error(cancelReason(delivery.get()));
                     }
                     apply(delivery.get().response().orElseGet(WatchResponse::getDefaultInstance));
                 }

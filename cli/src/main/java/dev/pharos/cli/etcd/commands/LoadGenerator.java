@@ -2,6 +2,7 @@ package dev.pharos.cli.etcd.commands;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import dev.pharos.cli.frame.ErrorText;
 import dev.pharos.cli.frame.RunningCommand;
@@ -29,21 +30,29 @@ final class LoadGenerator {
     private final Semaphore slots;
     private final SplittableRandom random = new SplittableRandom();
 
-    /** How often each error occurred. Also guards itself and the fields below. */
+    /** How often each error occurred.  */
+    @GuardedBy("itself")
     private final Map<String, Integer> errors = new TreeMap<>();
 
+    @GuardedBy("errors")
     private long count;
+
+    @GuardedBy("errors")
     private double slowestSeconds;
+
+    @GuardedBy("errors")
     private double sumSeconds;
+
+    @GuardedBy("errors")
     private double sumOfSquares;
 
-    LoadGenerator(RunningCommand command, Client client, Workload.Size size, int keyBytes, int valueBytes) {
+    LoadGenerator(RunningCommand command, Client client, int inFlight, int keyBytes, int valueBytes) {
         this.command = command;
         this.client = client;
         this.prefix = ByteText.byteString(command.arguments().string("prefix"));
         this.keyBytes = keyBytes;
         this.value = ByteString.copyFrom(new byte[valueBytes]);
-        this.inFlight = size.clients();
+        this.inFlight = inFlight;
         this.slots = new Semaphore(inFlight);
     }
 

@@ -5,7 +5,6 @@ import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.ShutdownSignals;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
@@ -62,12 +61,12 @@ public final class LockCommand implements Command {
             throws InterruptedException {
         RangeResponse held = key.get();
         if (held.getKvsCount() == 0) {
-            throw new ExitException(ExitCode.ERROR, "lock lost on init");
+            throw ExitException.error("lock lost on init");
         }
         runningCommand.format().range(held);
         runningCommand.out().flush();
         if (!key.awaitShutdownOrLoss(signals)) {
-            throw new ExitException(ExitCode.ERROR, "session expired");
+            throw ExitException.error("session expired");
         }
         key.delete();
     }

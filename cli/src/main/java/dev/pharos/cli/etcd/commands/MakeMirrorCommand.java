@@ -28,12 +28,8 @@ public final class MakeMirrorCommand implements Command {
                         "dest-cert",
                         "",
                         "Identify secure client using this TLS certificate file for the destination cluster"),
-                new Flag(
-                        "dest-insecure-transport",
-                        Flag.NO_SHORTHAND,
-                        Flag.ValueType.BOOL,
-                        "true",
-                        "Disable transport security for client connections"),
+                Flag.bool("dest-insecure-transport", "Disable transport security for client connections")
+                        .withDefault("true"),
                 Flag.string("dest-key", "", "Identify secure client using this TLS key file"),
                 Flag.string(
                         "dest-password",
@@ -59,9 +55,7 @@ public final class MakeMirrorCommand implements Command {
 
     @Override
     public void run(RunningCommand command) throws InterruptedException {
-        if (command.positional().size() != 1) {
-            throw ExitException.badArguments("make-mirror takes one destination argument");
-        }
+        String endpoint = command.onlyArgument("make-mirror takes one destination argument");
         ParsedArguments arguments = command.arguments();
         if (arguments.isTrue("no-dest-prefix")
                 && !arguments.string("dest-prefix").isEmpty()) {
@@ -69,10 +63,8 @@ public final class MakeMirrorCommand implements Command {
                     "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
         }
         command.format();
-        try (Client destination = command.client(
-                destinationArguments(command.arguments()),
-                List.of(command.positional().get(0)),
-                "Destination Password: ")) {
+        try (Client destination =
+                command.client(destinationArguments(arguments), List.of(endpoint), "Destination Password: ")) {
             new KeyMirror(command, command.client(), destination).run();
         }
     }

@@ -1,49 +1,68 @@
 package dev.pharos.cli.etcd.commands;
 
 import dev.pharos.cli.frame.Command;
-import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.GoNumberParser;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.frame.output.OutputBuffer;
-import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.EtcdNumberFormat;
 import dev.pharos.runtime.text.GoStringLiterals;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberPromoteResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberRemoveResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberUpdateRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberUpdateResponse;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The commands that begin with {@code member}. */
 public final class MemberCommands {
+    private static final Pattern SCHEME = Pattern.compile("(https?|unixs?)://.*");
+    private static final Pattern HOST_AND_PORT = Pattern.compile("https?://[^/?#]*:[0-9]*(/.*)?");
+    private static final Pattern WITH_PATH = Pattern.compile("https?://[^/]*/.*");
 
     private MemberCommands() {}
 
-    /** {@code member add}: adds a member, and prints the settings with which it has to start. */
-    public static Command add() {
-        return Command.of(
-                new CommandSyntax(
+    public static List<Command> all() {
+        return List.of(
+                Command.of(
                         "member add",
                         "<name>",
                         "Adds a member into the cluster",
+                        MemberCommands::add,
                         Flag.bool("learner", "indicates if the new member is raft learner"),
-                        new Flag(
-                                "peer-urls",
-                                Flag.NO_SHORTHAND,
-                                Flag.ValueType.STRINGS,
-                                "",
-                                "comma separated peer URLs for the new member.")),
-                MemberCommands::add);
+                        Flag.strings("peer-urls", "", "comma separated peer URLs for the new member.")),
+                Command.of(
+                        "member list",
+                        "",
+                        "Lists all members in the cluster",
+                        MemberCommands::list,
+                        Flag.string("consistency", "l", "Linearizable(l) or Serializable(s)")),
+                Command.of(
+                        "member promote",
+                        "<memberID>",
+                        "Promotes a non-voting member in the cluster",
+                        MemberCommands::promote),
+                Command.of("member remove", "<memberID>", "Removes a member from the cluster", MemberCommands::remove),
+                Command.of(
+                        "member update",
+                        "<memberID>",
+                        "Updates a member in the cluster",
+                        MemberCommands::update,
+                        Flag.strings("peer-urls", "", "comma separated peer URLs for the updated member.")));
     }
 
+    /** {@code member add}: adds a member, and prints the settings with which it has to start. */
     private static void add(RunningCommand command) throws InterruptedException {
         List<String> urls = peerUrls(command.arguments());
         String name = command.positional().get(0);
@@ -51,9 +70,10 @@ public final class MemberCommands {
                 .addAllPeerURLs(urls)
                 .setIsLearner(command.arguments().isTrue("learner"))
                 .build();
-        MemberAddResponse response =
-                command.await(command.client().rpc().cluster().add(request, command.timeout()));
-        command.format().memberAdded(response);
+        MemberAddResponse response = command.await(command.rpc().cluster().add(request, command.timeout()));
+        Member added = response.getMember();
+        String change = added.getIsLearner() ? "added as learner to" : "added to";
+        command.format().confirmClusterChange(response, describe(added.getID(), change, response.getHeader()));
         if (command.format().name().equals("simple")) {
             printEnvironment(command.out(), name, command.arguments().string("peer-urls"), response);
         }
@@ -68,7 +88,7 @@ public final class MemberCommands {
             String more = positional.get(1).startsWith("http") ? ", did you mean --peer-urls=" + positional.get(1) : "";
             throw ExitException.badArguments("too many arguments" + more);
         }
-        return PeerUrlArguments.parse(arguments);
+        return parsePeerUrls(arguments);
     }
 
     private static void printEnvironment(OutputBuffer out, String name, String urls, MemberAddResponse response) {
@@ -88,137 +108,74 @@ public final class MemberCommands {
         return member.getID() == added ? name : ByteText.of(member.getNameBytes());
     }
 
-    /** {@code member list}: prints all members. */
-    public static Command list() {
-        return Command.of(
-                new CommandSyntax(
-                        "member list",
-                        "",
-                        "Lists all members in the cluster",
-                        Flag.string("consistency", "l", "Linearizable(l) or Serializable(s)")),
-                MemberCommands::list);
-    }
-
     private static void list(RunningCommand command) throws InterruptedException {
-        boolean linearizable = switch (command.arguments().string("consistency")) {
-            case "l" -> true;
-            case "s" -> false;
-            default ->
-                throw new ExitException(
-                        ExitCode.BAD_FEATURE,
-                        "unknown consistency flag \"" + command.arguments().string("consistency") + "\"");
-        };
+        boolean linearizable = !GetCommand.isSerializable(command.arguments());
         MemberListRequest request =
                 MemberListRequest.newBuilder().setLinearizable(linearizable).build();
-        command.format().members(command.await(command.client().rpc().cluster().list(request, command.timeout())));
-    }
-
-    /** {@code member promote}: turns a learner into a voter. */
-    public static Command promote() {
-        return Command.of(
-                new CommandSyntax("member promote", "<memberID>", "Promotes a non-voting member in the cluster"),
-                MemberCommands::promote);
+        command.format().members(command.await(command.rpc().cluster().list(request, command.timeout())));
     }
 
     private static void promote(RunningCommand command) throws InterruptedException {
-        long member = MemberArguments.memberId(command.positional(), "member ID is not provided");
+        long member = memberId(command);
         MemberPromoteRequest request =
                 MemberPromoteRequest.newBuilder().setID(member).build();
-        command.format()
-                .memberPromoted(
-                        member, command.await(command.client().rpc().cluster().promote(request, command.timeout())));
-    }
-
-    /** {@code member remove}: removes a member. */
-    public static Command remove() {
-        return Command.of(
-                new CommandSyntax("member remove", "<memberID>", "Removes a member from the cluster"),
-                MemberCommands::remove);
+        MemberPromoteResponse response = command.await(command.rpc().cluster().promote(request, command.timeout()));
+        command.format().confirmClusterChange(response, describe(member, "promoted in", response.getHeader()));
     }
 
     private static void remove(RunningCommand command) throws InterruptedException {
-        long member = MemberArguments.memberId(command.positional(), "member ID is not provided");
+        long member = memberId(command);
         MemberRemoveRequest request =
                 MemberRemoveRequest.newBuilder().setID(member).build();
-        command.format()
-                .memberRemoved(
-                        member, command.await(command.client().rpc().cluster().remove(request, command.timeout())));
-    }
-
-    /** {@code member update}: changes the peer URLs of a member. */
-    public static Command update() {
-        return Command.of(
-                new CommandSyntax(
-                        "member update",
-                        "<memberID>",
-                        "Updates a member in the cluster",
-                        new Flag(
-                                "peer-urls",
-                                Flag.NO_SHORTHAND,
-                                Flag.ValueType.STRINGS,
-                                "",
-                                "comma separated peer URLs for the updated member.")),
-                MemberCommands::update);
+        MemberRemoveResponse response = command.await(command.rpc().cluster().remove(request, command.timeout()));
+        command.format().confirmClusterChange(response, describe(member, "removed from", response.getHeader()));
     }
 
     private static void update(RunningCommand command) throws InterruptedException {
-        long member = MemberArguments.memberId(command.positional(), "member ID is not provided");
-        List<String> urls = PeerUrlArguments.parse(command.arguments());
+        long member = memberId(command);
+        List<String> urls = parsePeerUrls(command.arguments());
         MemberUpdateRequest request = MemberUpdateRequest.newBuilder()
                 .setID(member)
                 .addAllPeerURLs(urls)
                 .build();
-        command.format()
-                .memberUpdated(
-                        member, command.await(command.client().rpc().cluster().update(request, command.timeout())));
+        MemberUpdateResponse response = command.await(command.rpc().cluster().update(request, command.timeout()));
+        command.format().confirmClusterChange(response, describe(member, "updated in", response.getHeader()));
     }
 
-    /** Parses and checks the flag {@code --peer-urls}. */
-    private static final class PeerUrlArguments {
-        private static final Pattern SCHEME = Pattern.compile("(https?|unixs?)://.*");
-        private static final Pattern HOST_AND_PORT = Pattern.compile("https?://[^/?#]*:[0-9]*(/.*)?");
-        private static final Pattern WITH_PATH = Pattern.compile("https?://[^/]*/.*");
+    private static String describe(long member, String change, ResponseHeader header) {
+        String cluster = EtcdNumberFormat.hexColumn(header.getClusterId());
+        return "Member " + EtcdNumberFormat.hexColumn(member) + " " + change + " cluster " + cluster;
+    }
 
-        /** @throws ExitException if there are no URLs, or one is invalid */
-        static List<String> parse(ParsedArguments arguments) {
-            List<String> urls =
-                    arguments.strings("peer-urls").stream().map(String::strip).toList();
-            if (urls.isEmpty()) {
-                throw ExitException.badArguments("member peer urls not provided");
-            }
-            urls.forEach(PeerUrlArguments::check);
-            return urls.stream().map(ByteText::toUnicode).toList();
-        }
-
-        private static void check(String url) {
-            if (!SCHEME.matcher(url).matches()) {
-                throw new ExitException(ExitCode.ERROR, "URL scheme must be http, https, unix, or unixs: " + url);
-            }
-            if (url.startsWith("http") && !HOST_AND_PORT.matcher(url).matches()) {
-                throw new ExitException(ExitCode.ERROR, "URL address does not have the form \"host:port\": " + url);
-            }
-            if (WITH_PATH.matcher(url).matches()) {
-                throw new ExitException(ExitCode.ERROR, "URL must not contain a path: " + url);
-            }
+    private static long memberId(RunningCommand command) {
+        String word = command.onlyArgument("member ID is not provided");
+        try {
+            return GoNumberParser.parseUint(word, 16);
+        } catch (IllegalArgumentException wrong) {
+            throw ExitException.badArguments("bad member ID arg (" + wrong.getMessage() + "), expecting ID in Hex");
         }
     }
 
-    /** Parses the arguments of member commands. */
-    private static final class MemberArguments {
-        /**
-         * The member id in the only argument.
-         *
-         * @throws ExitException if it isn't a member id; with this message if there isn't exactly one argument
-         */
-        static long memberId(List<String> positional, String message) {
-            if (positional.size() != 1) {
-                throw ExitException.badArguments(message);
-            }
-            try {
-                return GoNumberParser.parseUint(positional.get(0), 16);
-            } catch (IllegalArgumentException wrong) {
-                throw ExitException.badArguments("bad member ID arg (" + wrong.getMessage() + "), expecting ID in Hex");
-            }
+    /** @throws ExitException if there are no URLs, or one is invalid */
+    private static List<String> parsePeerUrls(ParsedArguments arguments) {
+        List<String> urls =
+                arguments.strings("peer-urls").stream().map(String::strip).toList();
+        if (urls.isEmpty()) {
+            throw ExitException.badArguments("member peer urls not provided");
+        }
+        urls.forEach(MemberCommands::checkPeerUrl);
+        return urls.stream().map(ByteText::toUnicode).toList();
+    }
+
+    private static void checkPeerUrl(String url) {
+        if (!SCHEME.matcher(url).matches()) {
+            throw ExitException.error("URL scheme must be http, https, unix, or unixs: " + url);
+        }
+        if (url.startsWith("http") && !HOST_AND_PORT.matcher(url).matches()) {
+            throw ExitException.error("URL address does not have the form \"host:port\": " + url);
+        }
+        if (WITH_PATH.matcher(url).matches()) {
+            throw ExitException.error("URL must not contain a path: " + url);
         }
     }
 }

@@ -33,7 +33,7 @@ public final class PutCommand implements Command {
     @Override
     public void run(RunningCommand command) throws InterruptedException {
         PutRequest request = request(command.arguments(), () -> readStandardInput(command));
-        command.format().put(command.await(command.client().rpc().kv().put(request, command.timeout())));
+        command.format().put(command.await(command.rpc().kv().put(request, command.timeout())));
     }
 
     private static String readStandardInput(RunningCommand command) {

@@ -1,7 +1,7 @@
 package dev.pharos.cli.etcd.commands;
 
+import com.google.protobuf.Message;
 import dev.pharos.cli.etcd.commands.KeyRangeArguments.RawKeyRange;
-import dev.pharos.cli.etcd.commands.UserCommands.UserArguments;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
@@ -16,86 +16,66 @@ import dev.pharos.wire.proto.etcdserverpb.AuthRoleGetRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleListRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
+import dev.pharos.wire.value.KeyRange;
 import java.util.List;
 import java.util.Locale;
 
 /** The commands that begin with {@code role}. */
 public final class RoleCommands {
-
     private RoleCommands() {}
 
-    /** {@code role add}: creates a role. */
-    public static Command add() {
-        return Command.of(new CommandSyntax("role add", "<role name>", "Adds a new role"), RoleCommands::add);
+    public static List<Command> all() {
+        return List.of(
+                Command.of("role add", "<role name>", "Adds a new role", RoleCommands::add),
+                Command.of("role delete", "<role name>", "Deletes a role", RoleCommands::delete),
+                Command.of("role get", "<role name>", "Gets detailed information of a role", RoleCommands::get),
+                Command.of("role list", "", "Lists all roles", RoleCommands::list),
+                Command.of(
+                        new CommandSyntax(
+                                "role grant-permission",
+                                "[options] <role name> <permission type> <key> [endkey]",
+                                "Grants a key to a role",
+                                PermissionKeyArguments.FLAGS),
+                        RoleCommands::grantPermission),
+                Command.of(
+                        new CommandSyntax(
+                                "role revoke-permission",
+                                "<role name> <key> [endkey]",
+                                "Revokes a key from a role",
+                                PermissionKeyArguments.FLAGS),
+                        RoleCommands::revokePermission));
     }
 
     private static void add(RunningCommand command) throws InterruptedException {
-        String name = UserArguments.requireCount(
-                        1, command.positional(), "role add command requires role name as its argument")
-                .get(0);
+        String name = command.onlyArgument("role add command requires role name as its argument");
         AuthRoleAddRequest request = AuthRoleAddRequest.newBuilder()
                 .setName(ByteText.toUnicode(name))
                 .build();
-        command.format()
-                .roleAdded(name, command.await(command.client().rpc().auth().addRole(request, command.unlimited())));
-    }
-
-    /** {@code role delete}: deletes a role. */
-    public static Command delete() {
-        return Command.of(new CommandSyntax("role delete", "<role name>", "Deletes a role"), RoleCommands::delete);
+        Message response = command.await(command.rpc().auth().addRole(request, command.unlimited()));
+        command.format().confirm(response, "Role " + name + " created");
     }
 
     private static void delete(RunningCommand command) throws InterruptedException {
-        String name = UserArguments.requireCount(
-                        1, command.positional(), "role delete command requires role name as its argument")
-                .get(0);
+        String name = command.onlyArgument("role delete command requires role name as its argument");
         AuthRoleDeleteRequest request = AuthRoleDeleteRequest.newBuilder()
                 .setRole(ByteText.toUnicode(name))
                 .build();
-        command.format()
-                .roleDeleted(
-                        name, command.await(command.client().rpc().auth().deleteRole(request, command.unlimited())));
-    }
-
-    /** {@code role get}: prints the permissions of a role. */
-    public static Command get() {
-        return Command.of(
-                new CommandSyntax("role get", "<role name>", "Gets detailed information of a role"), RoleCommands::get);
+        Message response = command.await(command.rpc().auth().deleteRole(request, command.unlimited()));
+        command.format().confirm(response, "Role " + name + " deleted");
     }
 
     private static void get(RunningCommand command) throws InterruptedException {
-        String name = UserArguments.requireCount(
-                        1, command.positional(), "role get command requires role name as its argument")
-                .get(0);
+        String name = command.onlyArgument("role get command requires role name as its argument");
         AuthRoleGetRequest request = AuthRoleGetRequest.newBuilder()
                 .setRole(ByteText.toUnicode(name))
                 .build();
-        command.format().role(name, command.await(command.client().rpc().auth().role(request, command.unlimited())));
-    }
-
-    /** {@code role list}: prints all roles. */
-    public static Command list() {
-        return Command.of(new CommandSyntax("role list", "", "Lists all roles"), RoleCommands::list);
+        command.format().role(name, command.await(command.rpc().auth().role(request, command.unlimited())));
     }
 
     private static void list(RunningCommand command) throws InterruptedException {
-        UserArguments.requireCount(0, command.positional(), "role list command requires no arguments");
-        command.format()
-                .roles(command.await(command.client()
-                        .rpc()
-                        .auth()
-                        .roles(AuthRoleListRequest.getDefaultInstance(), command.unlimited())));
-    }
-
-    /** {@code role grant-permission}: allows a role to read or write keys. */
-    public static Command grantPermission() {
-        return Command.of(
-                new CommandSyntax(
-                        "role grant-permission",
-                        "[options] <role name> <permission type> <key> [endkey]",
-                        "Grants a key to a role",
-                        PermissionKeyArguments.FLAGS),
-                RoleCommands::grantPermission);
+        command.positional(0, "role list command requires no arguments");
+        AuthRoleListRequest request = AuthRoleListRequest.getDefaultInstance();
+        command.format().roles(command.await(command.rpc().auth().roles(request, command.unlimited())));
     }
 
     private static void grantPermission(RunningCommand command) throws InterruptedException {
@@ -113,10 +93,8 @@ public final class RoleCommands {
                         .setKey(range.key())
                         .setRangeEnd(range.rangeEnd()))
                 .build();
-        command.format()
-                .permissionGranted(
-                        positional.get(0),
-                        command.await(command.client().rpc().auth().grantPermission(request, command.unlimited())));
+        Message response = command.await(command.rpc().auth().grantPermission(request, command.unlimited()));
+        command.format().confirm(response, "Role " + positional.get(0) + " updated");
     }
 
     private static Permission.Type type(String word) {
@@ -128,17 +106,6 @@ public final class RoleCommands {
         };
     }
 
-    /** {@code role revoke-permission}: removes a permission from a role. */
-    public static Command revokePermission() {
-        return Command.of(
-                new CommandSyntax(
-                        "role revoke-permission",
-                        "<role name> <key> [endkey]",
-                        "Revokes a key from a role",
-                        PermissionKeyArguments.FLAGS),
-                RoleCommands::revokePermission);
-    }
-
     private static void revokePermission(RunningCommand command) throws InterruptedException {
         List<String> positional = command.positional();
         if (positional.size() < 2) {
@@ -146,16 +113,23 @@ public final class RoleCommands {
                     "role revoke-permission command requires role name and key [endkey] as its argument");
         }
         RawKeyRange range = PermissionKeyArguments.parse(command.arguments(), positional.subList(1, positional.size()));
+        String keys = describe(range.toKeyRange());
         AuthRoleRevokePermissionRequest request = AuthRoleRevokePermissionRequest.newBuilder()
                 .setRole(ByteText.toUnicode(positional.get(0)))
                 .setKey(range.key())
                 .setRangeEnd(range.rangeEnd())
                 .build();
-        command.format()
-                .permissionRevoked(
-                        positional.get(0),
-                        range.toKeyRange(),
-                        command.await(command.client().rpc().auth().revokePermission(request, command.unlimited())));
+        Message response = command.await(command.rpc().auth().revokePermission(request, command.unlimited()));
+        command.format().confirm(response, "Permission of " + keys + " is revoked from role " + positional.get(0));
+    }
+
+    private static String describe(KeyRange keys) {
+        String key = ByteText.of(keys.key().toByteArray());
+        if (keys.isOpenEnded()) {
+            return "range [" + key + ", <open ended>";
+        }
+        String end = ByteText.of(keys.rangeEnd().toByteArray());
+        return keys.isSingle() ? "key " + key : "range [" + key + ", " + end + ")";
     }
 
     /** Parses the key arguments and flags of a permission. */

@@ -39,9 +39,7 @@ public final class TxnCommand implements Command {
 
     @Override
     public void run(RunningCommand command) throws InterruptedException {
-        if (!command.positional().isEmpty()) {
-            throw ExitException.badArguments("txn command does not accept argument");
-        }
+        command.positional(0, "txn command does not accept argument");
         StandardInputReader lines = new StandardInputReader(command);
         TxnRequest.Builder request = TxnRequest.newBuilder();
         readSection(command, lines, "compares:", line -> request.addCompare(TxnParser.parseComparison(line)));
@@ -55,7 +53,7 @@ public final class TxnCommand implements Command {
                 lines,
                 "failure requests (get, put, del):",
                 line -> request.addFailure(TxnParser.parseOperation(line)));
-        command.format().txn(command.await(command.client().rpc().kv().txn(request.build(), command.unlimited())));
+        command.format().txn(command.await(command.rpc().kv().txn(request.build(), command.unlimited())));
     }
 
     /** Reads the lines of one part, up to an empty line. */

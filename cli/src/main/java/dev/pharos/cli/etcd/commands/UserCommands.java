@@ -1,7 +1,7 @@
 package dev.pharos.cli.etcd.commands;
 
+import com.google.protobuf.Message;
 import dev.pharos.cli.frame.Command;
-import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.PasswordPrompt;
@@ -11,6 +11,7 @@ import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.wire.proto.authpb.UserAddOptions;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleGetRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleGetResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserChangePasswordRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserDeleteRequest;
@@ -23,26 +24,50 @@ import java.util.List;
 
 /** The commands that begin with {@code user}. */
 public final class UserCommands {
+    private static final Flag INTERACTIVE_FLAG = Flag.bool(
+                    "interactive", "read the password from the terminal; if false, from standard input")
+            .withDefault("true");
 
     private UserCommands() {}
 
-    /** {@code user add}: creates a user. */
-    public static Command add() {
-        return Command.of(
-                new CommandSyntax(
+    public static List<Command> all() {
+        return List.of(
+                Command.of(
                         "user add",
                         "<user name or user:password>",
                         "Adds a new user",
-                        NewPasswordReader.INTERACTIVE_FLAG,
+                        UserCommands::add,
+                        INTERACTIVE_FLAG,
                         Flag.string("new-user-password", "", "Supply password from the command line flag"),
                         Flag.bool("no-password", "Create a user without password (CN based auth only)")),
-                UserCommands::add);
+                Command.of("user delete", "<user name>", "Deletes a user", UserCommands::delete),
+                Command.of(
+                        "user get",
+                        "<user name>",
+                        "Gets detailed information of a user",
+                        UserCommands::get,
+                        Flag.bool("detail", "Show permissions of roles granted to the user")),
+                Command.of("user list", "", "Lists all users", UserCommands::list),
+                Command.of(
+                        "user passwd",
+                        "<user name>",
+                        "Changes password of user",
+                        UserCommands::password,
+                        INTERACTIVE_FLAG),
+                Command.of(
+                        "user grant-role",
+                        "<user name> <role name>",
+                        "Grants a role to a user",
+                        UserCommands::grantRole),
+                Command.of(
+                        "user revoke-role",
+                        "<user name> <role name>",
+                        "Revokes a role from a user",
+                        UserCommands::revokeRole));
     }
 
     private static void add(RunningCommand command) throws InterruptedException {
-        String word = UserArguments.requireCount(
-                        1, command.positional(), "user add command requires user name as its argument")
-                .get(0);
+        String word = command.onlyArgument("user add command requires user name as its argument");
         ParsedArguments arguments = command.arguments();
         String given = arguments.string("new-user-password");
         int colon = word.indexOf(':');
@@ -55,54 +80,32 @@ public final class UserCommands {
             user = word.substring(0, colon);
             password = word.substring(colon + 1);
         } else if (!noPassword) {
-            password = NewPasswordReader.read(command, word);
+            password = readPassword(command, word);
         }
         AuthUserAddRequest request = AuthUserAddRequest.newBuilder()
                 .setName(ByteText.toUnicode(user))
                 .setPassword(ByteText.toUnicode(password))
                 .setOptions(UserAddOptions.newBuilder().setNoPassword(noPassword))
                 .build();
-        command.format()
-                .userAdded(user, command.await(command.client().rpc().auth().addUser(request, command.unlimited())));
-    }
-
-    /** {@code user delete}: deletes a user. */
-    public static Command delete() {
-        return Command.of(new CommandSyntax("user delete", "<user name>", "Deletes a user"), UserCommands::delete);
+        Message response = command.await(command.rpc().auth().addUser(request, command.unlimited()));
+        command.format().confirm(response, "User " + user + " created");
     }
 
     private static void delete(RunningCommand command) throws InterruptedException {
-        String name = UserArguments.requireCount(
-                        1, command.positional(), "user delete command requires user name as its argument")
-                .get(0);
+        String name = command.onlyArgument("user delete command requires user name as its argument");
         AuthUserDeleteRequest request = AuthUserDeleteRequest.newBuilder()
                 .setName(ByteText.toUnicode(name))
                 .build();
-        command.format()
-                .userDeleted(
-                        name, command.await(command.client().rpc().auth().deleteUser(request, command.unlimited())));
-    }
-
-    /** {@code user get}: prints the roles of a user. */
-    public static Command get() {
-        return Command.of(
-                new CommandSyntax(
-                        "user get",
-                        "<user name>",
-                        "Gets detailed information of a user",
-                        Flag.bool("detail", "Show permissions of roles granted to the user")),
-                UserCommands::get);
+        Message response = command.await(command.rpc().auth().deleteUser(request, command.unlimited()));
+        command.format().confirm(response, "User " + name + " deleted");
     }
 
     private static void get(RunningCommand command) throws InterruptedException {
-        String user = UserArguments.requireCount(
-                        1, command.positional(), "user get command requires user name as its argument")
-                .get(0);
+        String user = command.onlyArgument("user get command requires user name as its argument");
         AuthUserGetRequest request = AuthUserGetRequest.newBuilder()
                 .setName(ByteText.toUnicode(user))
                 .build();
-        AuthUserGetResponse response =
-                command.await(command.client().rpc().auth().user(request, command.unlimited()));
+        AuthUserGetResponse response = command.await(command.rpc().auth().user(request, command.unlimited()));
         if (!command.arguments().isTrue("detail")) {
             command.format().user(user, response);
             return;
@@ -112,131 +115,67 @@ public final class UserCommands {
             command.out().line("");
             AuthRoleGetRequest detail =
                     AuthRoleGetRequest.newBuilder().setRole(role).build();
-            command.format()
-                    .role(
-                            ByteText.ofUnicode(role),
-                            command.await(command.client().rpc().auth().role(detail, command.unlimited())));
+            AuthRoleGetResponse permissions = command.await(command.rpc().auth().role(detail, command.unlimited()));
+            command.format().role(ByteText.ofUnicode(role), permissions);
         }
     }
 
-    /** {@code user list}: prints all users. */
-    public static Command list() {
-        return Command.of(new CommandSyntax("user list", "", "Lists all users"), UserCommands::list);
-    }
-
     private static void list(RunningCommand command) throws InterruptedException {
-        UserArguments.requireCount(0, command.positional(), "user list command requires no arguments");
-        command.format()
-                .users(command.await(command.client()
-                        .rpc()
-                        .auth()
-                        .users(AuthUserListRequest.getDefaultInstance(), command.unlimited())));
-    }
-
-    /** {@code user passwd}: changes the password of a user. */
-    public static Command password() {
-        return Command.of(
-                new CommandSyntax(
-                        "user passwd", "<user name>", "Changes password of user", NewPasswordReader.INTERACTIVE_FLAG),
-                UserCommands::password);
+        command.positional(0, "user list command requires no arguments");
+        AuthUserListRequest request = AuthUserListRequest.getDefaultInstance();
+        command.format().users(command.await(command.rpc().auth().users(request, command.unlimited())));
     }
 
     private static void password(RunningCommand command) throws InterruptedException {
-        String user = UserArguments.requireCount(
-                        1, command.positional(), "user passwd command requires user name as its argument")
-                .get(0);
+        String user = command.onlyArgument("user passwd command requires user name as its argument");
         AuthUserChangePasswordRequest request = AuthUserChangePasswordRequest.newBuilder()
                 .setName(ByteText.toUnicode(user))
-                .setPassword(ByteText.toUnicode(NewPasswordReader.read(command, user)))
+                .setPassword(ByteText.toUnicode(readPassword(command, user)))
                 .build();
-        command.format()
-                .passwordChanged(
-                        command.await(command.client().rpc().auth().changePassword(request, command.unlimited())));
-    }
-
-    /** {@code user grant-role}: gives a role to a user. */
-    public static Command grantRole() {
-        return Command.of(
-                new CommandSyntax("user grant-role", "<user name> <role name>", "Grants a role to a user"),
-                UserCommands::grantRole);
+        Message response = command.await(command.rpc().auth().changePassword(request, command.unlimited()));
+        command.format().confirm(response, "Password updated");
     }
 
     private static void grantRole(RunningCommand command) throws InterruptedException {
-        List<String> positional = UserArguments.requireCount(
-                2, command.positional(), "user grant command requires user name and role name as its argument");
+        List<String> positional =
+                command.positional(2, "user grant command requires user name and role name as its argument");
         AuthUserGrantRoleRequest request = AuthUserGrantRoleRequest.newBuilder()
                 .setUser(ByteText.toUnicode(positional.get(0)))
                 .setRole(ByteText.toUnicode(positional.get(1)))
                 .build();
-        command.format()
-                .roleGranted(
-                        positional.get(0),
-                        positional.get(1),
-                        command.await(command.client().rpc().auth().grantRole(request, command.unlimited())));
-    }
-
-    /** {@code user revoke-role}: takes a role from a user. */
-    public static Command revokeRole() {
-        return Command.of(
-                new CommandSyntax("user revoke-role", "<user name> <role name>", "Revokes a role from a user"),
-                UserCommands::revokeRole);
+        Message response = command.await(command.rpc().auth().grantRole(request, command.unlimited()));
+        command.format().confirm(response, "Role " + positional.get(1) + " is granted to user " + positional.get(0));
     }
 
     private static void revokeRole(RunningCommand command) throws InterruptedException {
-        List<String> positional = UserArguments.requireCount(
-                2, command.positional(), "user revoke-role requires user name and role name as its argument");
+        List<String> positional =
+                command.positional(2, "user revoke-role requires user name and role name as its argument");
         AuthUserRevokeRoleRequest request = AuthUserRevokeRoleRequest.newBuilder()
                 .setName(ByteText.toUnicode(positional.get(0)))
                 .setRole(ByteText.toUnicode(positional.get(1)))
                 .build();
-        command.format()
-                .roleRevoked(
-                        positional.get(0),
-                        positional.get(1),
-                        command.await(command.client().rpc().auth().revokeRole(request, command.unlimited())));
+        Message response = command.await(command.rpc().auth().revokeRole(request, command.unlimited()));
+        command.format().confirm(response, "Role " + positional.get(1) + " is revoked from user " + positional.get(0));
     }
 
-    /** Reads the password of a new user, or a new password. */
-    private static final class NewPasswordReader {
-        static final Flag INTERACTIVE_FLAG = new Flag(
-                "interactive",
-                Flag.NO_SHORTHAND,
-                Flag.ValueType.BOOL,
-                "true",
-                "read the password from the terminal; if false, from standard input");
-
-        /** Asks twice for the password, or reads the first word of standard input. */
-        static String read(RunningCommand command, String user) {
-            if (!command.arguments().isTrue("interactive")) {
-                String line = new StandardInputReader(command).nextLineOrRest().strip();
-                int end = 0;
-                while (end < line.length() && !Character.isWhitespace(line.charAt(end))) {
-                    end++;
-                }
-                return line.substring(0, end);
+    /** Asks twice for a new password, or reads the first word of standard input. */
+    private static String readPassword(RunningCommand command, String user) {
+        if (!command.arguments().isTrue("interactive")) {
+            String line = new StandardInputReader(command).nextLineOrRest().strip();
+            int end = 0;
+            while (end < line.length() && !Character.isWhitespace(line.charAt(end))) {
+                end++;
             }
-            String password = PasswordPrompt.ask(command, "Password of " + user + ": ");
-            if (password.isEmpty()) {
-                throw ExitException.badArguments("empty password");
-            }
-            String again = PasswordPrompt.ask(command, "Type password of " + user + " again for confirmation: ");
-            if (!password.equals(again)) {
-                throw ExitException.badArguments("given passwords are different");
-            }
-            return password;
+            return line.substring(0, end);
         }
-    }
-
-    /** Checks the arguments of commands for users and roles. */
-    static final class UserArguments {
-        private UserArguments() {}
-
-        /** @throws ExitException with this message unless there are exactly {@code count} arguments */
-        static List<String> requireCount(int count, List<String> positional, String message) {
-            if (positional.size() != count) {
-                throw ExitException.badArguments(message);
-            }
-            return positional;
+        String password = PasswordPrompt.ask(command, "Password of " + user + ": ");
+        if (password.isEmpty()) {
+            throw ExitException.badArguments("empty password");
         }
+        String again = PasswordPrompt.ask(command, "Type password of " + user + " again for confirmation: ");
+        if (!password.equals(again)) {
+            throw ExitException.badArguments("given passwords are different");
+        }
+        return password;
     }
 }

@@ -13,6 +13,7 @@ import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.frame.ShellWords;
 import dev.pharos.cli.frame.StandardInputReader;
+import dev.pharos.client.internal.watch.StreamWatch;
 import dev.pharos.client.internal.watch.WatchNotification;
 import dev.pharos.client.internal.watch.WatchQueue;
 import dev.pharos.client.model.CallFailedException;
@@ -25,9 +26,8 @@ import dev.pharos.wire.internal.GoStatusText;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
+import dev.pharos.wire.proto.mvccpb.KeyValue;
 import io.grpc.Status;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +35,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /** {@code watch}: prints changes of keys as they happen. */
-public final class WatchCommand implements Command {
-    static final List<Flag> FLAGS = List.of(
+public final class WatchCommand {
+    private static final List<Flag> FLAGS = List.of(
             Flag.bool("interactive", "Interactive mode").withShorthand('i'),
             Flag.bool("prefix", "Watch on a prefix if prefix is set"),
             Flag.bool("prev-kv", "get the previous key-value pair before the event happens"),
@@ -47,74 +47,79 @@ public final class WatchCommand implements Command {
     private static final WatchResponse CANCELED =
             WatchResponse.newBuilder().setCanceled(true).build();
 
-    private final Map<dev.pharos.client.internal.watch.StreamWatch, List<String>> commands = new ConcurrentHashMap<>();
+    private final RunningCommand command;
+    private final WatchQueue watchQueue;
+    private final Map<StreamWatch, List<String>> programs = new ConcurrentHashMap<>();
 
-    @Override
-    public CommandSyntax syntax() {
-        return new CommandSyntax(
-                "watch", "[key] [range_end] [-- cmd args...]", "Watches events stream on keys or prefixes", FLAGS);
+    private WatchCommand(RunningCommand command, WatchQueue watchQueue) {
+        this.command = command;
+        this.watchQueue = watchQueue;
     }
 
-    @Override
-    public void run(RunningCommand runningCommand) throws InterruptedException {
-        if (runningCommand.arguments().isTrue("interactive")) {
-            try (WatchQueue watchQueue = open(runningCommand)) {
-                new InteractiveWatch(this, runningCommand, watchQueue).run();
+    public static Command create() {
+        return Command.of(
+                new CommandSyntax(
+                        "watch",
+                        "[key] [range_end] [-- cmd args...]",
+                        "Watches events stream on keys or prefixes",
+                        FLAGS),
+                WatchCommand::run);
+    }
+
+    private static void run(RunningCommand command) throws InterruptedException {
+        if (command.arguments().isTrue("interactive")) {
+            try (WatchQueue watchQueue = command.rpc().watchQueue()) {
+                new WatchCommand(command, watchQueue).runInteractively();
             }
             return;
         }
-        WatchSpec spec = parse(runningCommand.arguments(), runningCommand);
-        try (WatchQueue watchQueue = open(runningCommand)) {
-            add(watchQueue, spec);
+        WatchSpec spec = parse(command);
+        try (WatchQueue watchQueue = command.rpc().watchQueue()) {
+            WatchCommand watch = new WatchCommand(command, watchQueue);
+            watch.add(spec);
             boolean goesOn = true;
             while (goesOn) {
-                goesOn = show(runningCommand, watchQueue.take());
+                goesOn = watch.show(watchQueue.take());
             }
         }
         throw new ExitException(ExitCode.INTERRUPTED, "watch is canceled by the server");
     }
 
-    private static WatchQueue open(RunningCommand runningCommand) throws InterruptedException {
-        return runningCommand.client().rpc().watchQueue();
-    }
-
-    private static WatchSpec parse(ParsedArguments arguments, RunningCommand runningCommand) {
+    private static WatchSpec parse(RunningCommand command) {
         try {
             return WatchArguments.parse(
-                    arguments, runningCommand.processContext().environment());
+                    command.arguments(), command.processContext().environment());
         } catch (IllegalArgumentException wrong) {
             throw ExitException.badArguments(String.valueOf(wrong.getMessage()));
         }
     }
 
-    void add(WatchQueue watchQueue, WatchSpec spec) {
-        commands.put(watchQueue.open(spec.request()), spec.command());
+    private void add(WatchSpec spec) {
+        programs.put(watchQueue.open(spec.request()), spec.command());
     }
 
     /** Prints a notification and returns whether the watch continues. */
-    boolean show(RunningCommand runningCommand, WatchNotification notification) throws InterruptedException {
-        List<String> command = commands.getOrDefault(notification.watch(), List.of());
+    private boolean show(WatchNotification notification) throws InterruptedException {
+        List<String> program = programs.getOrDefault(notification.watch(), List.of());
         WatchResponse watchResponse = notification
                 .response()
                 .filter(response -> !isRejection(response))
                 .orElse(CANCELED);
         if (notification.isEnd()) {
-            runningCommand.printDiagnostic("watch was canceled (" + cancelReason(notification) + ")");
+            command.printDiagnostic("watch was canceled (" + cancelReason(notification) + ")");
             notification
                     .failure()
                     .map(CallFailedException::explanation)
                     .filter(text -> !text.isEmpty())
-                    .ifPresent(text -> runningCommand.printDiagnostic("Hint: " + ByteText.ofUnicode(text)));
+                    .ifPresent(text -> command.printDiagnostic("Hint: " + ByteText.ofUnicode(text)));
         }
         if (notification.isProgress()) {
-            runningCommand
-                    .out()
-                    .line("progress notify: " + watchResponse.getHeader().getRevision());
+            command.out().line("progress notify: " + watchResponse.getHeader().getRevision());
         }
-        runningCommand.format().watch(watchResponse);
-        runningCommand.out().flush();
-        if (!command.isEmpty()) {
-            new EventCommand(runningCommand, command).run(watchResponse);
+        command.format().watch(watchResponse);
+        command.out().flush();
+        if (!program.isEmpty()) {
+            runForEachEvent(program, watchResponse);
         }
         return !notification.isEnd();
     }
@@ -144,136 +149,103 @@ public final class WatchCommand implements Command {
     }
 
     /**
-     * {@code watch --interactive}: reads watch requests from standard input while earlier watches continue. The thread
-     * of the command reads the input, and a second thread prints the events.
+     * Runs a program for each event, one after the other.
+     *
+     * @throws ExitException if it fails
      */
-    private static final class InteractiveWatch {
-        private final WatchCommand watch;
-        private final RunningCommand command;
-        private final WatchQueue watchQueue;
-        private final Map<String, String> environment;
-
-        InteractiveWatch(WatchCommand watch, RunningCommand command, WatchQueue watchQueue) {
-            this.watch = watch;
-            this.command = command;
-            this.watchQueue = watchQueue;
-            this.environment = command.processContext().environment();
-        }
-
-        /** @throws ExitException at the end of the input */
-        void run() {
-            Thread showing = new Thread(this::showEvents, "show-events");
-            showing.setDaemon(true);
-            showing.start();
-            StandardInputReader lines = new StandardInputReader(command);
-            while (true) {
-                String line = lines.nextLine()
-                        .orElseThrow(() ->
-                                new ExitException(ExitCode.INVALID_INPUT, "error reading watch request line: EOF"));
-                execute(line);
-            }
-        }
-
-        private void showEvents() {
+    private void runForEachEvent(List<String> program, WatchResponse response) throws InterruptedException {
+        for (Event event : response.getEventsList()) {
+            KeyValue pair = event.getKv();
+            Map<String, String> variables = Map.of(
+                    "ETCD_WATCH_REVISION", Long.toString(response.getHeader().getRevision()),
+                    "ETCD_WATCH_EVENT_TYPE",
+                            GoStringLiterals.quote(event.getType().name()),
+                    "ETCD_WATCH_KEY", GoStringLiterals.quote(ByteText.of(pair.getKey())),
+                    "ETCD_WATCH_VALUE", GoStringLiterals.quote(ByteText.of(pair.getValue())));
             try {
-                while (true) {
-                    watch.show(command, watchQueue.take());
+                int status = ChildProcess.run(command, program, variables);
+                if (status != 0) {
+                    throw ExitException.ofChildProcess(status);
                 }
-            } catch (ExitException ended) {
-                command.abort(ended);
-            } catch (InterruptedException ended) {
-                // The program ends, and this thread holds nothing that needs cleanup.
-                return;
+            } catch (ExitException failed) {
+                String words = program.stream().map(GoStringLiterals::quote).collect(Collectors.joining(" "));
+                command.printDiagnostic("command [" + words + "] error (" + failed.text() + ")");
+                throw ExitException.silent(ExitCode.ERROR.number());
             }
-        }
-
-        private void execute(String line) {
-            List<String> words = splitWords(line);
-            if (words.isEmpty()) {
-                printError("Invalid command: " + line + " (watch and progress supported)");
-                return;
-            }
-            switch (words.get(0)) {
-                case "watch" -> addWatch(line, words.subList(1, words.size()));
-                case "progress" -> watchQueue.requestProgress();
-                default -> printError("Invalid command " + line + " (only support watch)");
-            }
-        }
-
-        private static List<String> splitWords(String line) {
-            try {
-                return ShellWords.split(line);
-            } catch (IllegalArgumentException badEscape) {
-                throw new ExitException(ExitCode.INVALID_INPUT, String.valueOf(badEscape.getMessage()));
-            }
-        }
-
-        private void addWatch(String line, List<String> words) {
-            if (words.isEmpty()
-                    && environment.getOrDefault(WatchArguments.KEY_VARIABLE, "").isEmpty()) {
-                printError("Invalid command " + line + " (command type or key is not provided)");
-                return;
-            }
-            try {
-                watch.add(
-                        watchQueue, WatchArguments.parse(ArgumentParser.parse(WatchCommand.FLAGS, words), environment));
-            } catch (UsageException unknown) {
-                throw ExitException.badArguments(unknown.text());
-            } catch (IllegalArgumentException wrong) {
-                printError("Invalid command " + line + " (" + wrong.getMessage() + ")");
-            }
-        }
-
-        private void printError(String text) {
-            command.err().line(text).flush();
         }
     }
 
-    /** Runs a program for each event of a watch. */
-    private static final class EventCommand {
-        private final RunningCommand runningCommand;
-        private final List<String> command;
-
-        EventCommand(RunningCommand runningCommand, List<String> command) {
-            this.runningCommand = runningCommand;
-            this.command = command;
+    /**
+     * Reads watch requests from standard input while earlier watches continue. The thread of the command reads the
+     * input, and a second thread prints the events.
+     *
+     * @throws ExitException at the end of the input
+     */
+    private void runInteractively() {
+        Thread showing = new Thread(this::showEvents, "show-events");
+        showing.setDaemon(true);
+        showing.start();
+        StandardInputReader lines = new StandardInputReader(command);
+        while (true) {
+            String line = lines.nextLine()
+                    .orElseThrow(
+                            () -> new ExitException(ExitCode.INVALID_INPUT, "error reading watch request line: EOF"));
+            execute(line);
         }
+    }
 
-        /**
-         * Runs the program for each event, one after the other.
-         *
-         * @throws ExitException if it fails
-         */
-        void run(WatchResponse response) throws InterruptedException {
-            for (Event event : response.getEventsList()) {
-                Map<String, String> variables = new LinkedHashMap<>();
-                variables.put(
-                        "ETCD_WATCH_REVISION",
-                        Long.toString(response.getHeader().getRevision()));
-                variables.put(
-                        "ETCD_WATCH_EVENT_TYPE",
-                        GoStringLiterals.quote(event.getType().name()));
-                variables.put(
-                        "ETCD_WATCH_KEY",
-                        GoStringLiterals.quote(ByteText.of(event.getKv().getKey())));
-                variables.put(
-                        "ETCD_WATCH_VALUE",
-                        GoStringLiterals.quote(ByteText.of(event.getKv().getValue())));
-                try {
-                    int status = ChildProcess.run(runningCommand, command, variables);
-                    if (status != 0) {
-                        throw ExitException.ofChildProcess(status);
-                    }
-                } catch (ExitException failed) {
-                    runningCommand.printDiagnostic("command " + commandText() + " error (" + failed.text() + ")");
-                    throw ExitException.silent(ExitCode.ERROR.number());
-                }
+    private void showEvents() {
+        try {
+            while (true) {
+                show(watchQueue.take());
             }
+        } catch (ExitException ended) {
+            command.abort(ended);
+        } catch (InterruptedException ended) {
+            // The program ends, and this thread holds nothing that needs cleanup.
+            return;
         }
+    }
 
-        private String commandText() {
-            return command.stream().map(GoStringLiterals::quote).collect(Collectors.joining(" ", "[", "]"));
+    private void execute(String line) {
+        List<String> words = splitWords(line);
+        if (words.isEmpty()) {
+            printError("Invalid command: " + line + " (watch and progress supported)");
+            return;
         }
+        switch (words.get(0)) {
+            case "watch" -> addWatch(line, words.subList(1, words.size()));
+            case "progress" -> watchQueue.requestProgress();
+            default -> printError("Invalid command " + line + " (only support watch)");
+        }
+    }
+
+    private static List<String> splitWords(String line) {
+        try {
+            return ShellWords.split(line);
+        } catch (IllegalArgumentException badEscape) {
+            throw new ExitException(ExitCode.INVALID_INPUT, String.valueOf(badEscape.getMessage()));
+        }
+    }
+
+    private void addWatch(String line, List<String> words) {
+        Map<String, String> environment = command.processContext().environment();
+        if (words.isEmpty()
+                && environment.getOrDefault(WatchArguments.KEY_VARIABLE, "").isEmpty()) {
+            printError("Invalid command " + line + " (command type or key is not provided)");
+            return;
+        }
+        try {
+            add(WatchArguments.parse(ArgumentParser.parse(FLAGS, words), environment));
+        } catch (UsageException unknown) {
+            throw ExitException.badArguments(unknown.text());
+        } catch (IllegalArgumentException wrong) {
+            printError("Invalid command " + line + " (" + wrong.getMessage() + ")");
+        }
+    }
+
+    private void printError(String text) {
+        command.err().line(text).flush();
     }
 
     /** Parses the arguments of a watch, and the environment variables for its key. */
@@ -318,11 +290,7 @@ public final class WatchCommand implements Command {
             if (!positional.isEmpty()) {
                 throw new IllegalArgumentException("bad number of arguments (found conflicting environment key)");
             }
-            List<String> named = new ArrayList<>(List.of(key));
-            if (!end.isEmpty()) {
-                named.add(end);
-            }
-            return named;
+            return end.isEmpty() ? List.of(key) : List.of(key, end);
         }
 
         private static WatchCreateRequest request(ParsedArguments arguments, List<String> positional) {

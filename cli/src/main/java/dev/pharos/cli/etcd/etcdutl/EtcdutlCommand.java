@@ -1,17 +1,23 @@
 package dev.pharos.cli.etcd.etcdutl;
 
 import dev.pharos.cli.frame.CommandSyntax;
+import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ParsedArguments;
+import java.util.function.BiConsumer;
 
-/** A command of {@code etcdutl}. */
-public interface EtcdutlCommand {
-    CommandSyntax syntax();
-
-    /**
-     * Runs the command.
-     *
-     * @throws dev.pharos.cli.frame.ArgumentParser.UsageException if arguments are missing or don't fit
-     * @throws dev.pharos.runtime.process.ExitException if the command fails
-     */
-    void run(ParsedArguments arguments, ToolContext context);
+/**
+ * A command of {@code etcdutl}.
+ *
+ * @param action throws a {@code UsageException} if arguments are missing or don't fit, and an {@code ExitException} if
+ *     the command fails
+ */
+public record EtcdutlCommand(CommandSyntax syntax, BiConsumer<ParsedArguments, ToolContext> action) {
+    static EtcdutlCommand of(
+            String path,
+            String arguments,
+            String summary,
+            BiConsumer<ParsedArguments, ToolContext> action,
+            Flag... flags) {
+        return new EtcdutlCommand(new CommandSyntax(path, arguments, summary, flags), action);
+    }
 }

@@ -1,7 +1,6 @@
 package dev.pharos.cli.etcd.etcdutl;
 
 import dev.pharos.cli.frame.Flag;
-import dev.pharos.cli.frame.Flag.FlagHelp;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,9 +35,9 @@ final class EtcdutlHelp {
         StringBuilder page = new StringBuilder("Usage:\n  " + name + " ");
         page.append(command.map(found -> found.syntax().arguments()).orElse("[command]"));
         page.append('\n').append(command.isPresent() ? "" : subcommands(path));
-        page.append("\nFlags:\n").append(FlagHelp.of(flags));
+        page.append("\nFlags:\n").append(Flag.help(flags));
         if (!path.isEmpty()) {
-            page.append("\nGlobal Flags:\n").append(FlagHelp.of(EtcdutlCommands.GLOBAL_FLAGS));
+            page.append("\nGlobal Flags:\n").append(Flag.help(EtcdutlCommands.GLOBAL_FLAGS));
         }
         if (command.isEmpty()) {
             page.append("\nUse \"" + name + " [command] --help\" for more information about a command.\n");

@@ -76,7 +76,7 @@ public final class EtcdutlMain {
             if (command.isEmpty() || parsed.isTrue("help")) {
                 context.out().print(help);
             } else {
-                command.get().run(parsed, context);
+                command.get().action().accept(parsed, context);
             }
             return ExitCode.SUCCESS.number();
         } catch (UsageException error) {

@@ -1,6 +1,5 @@
 package dev.pharos.cli.etcd.etcdutl;
 
-import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.recovery.datadir.SnapshotRestore;
@@ -11,7 +10,7 @@ import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 
 /** {@code snapshot restore}: creates a member's data directory from a snapshot. */
-final class SnapshotRestoreCommand implements EtcdutlCommand {
+final class SnapshotRestoreCommand {
     private static final String DATA_DIR = "data-dir";
     private static final String WAL_DIR = "wal-dir";
     private static final String NAME = "name";
@@ -24,12 +23,14 @@ final class SnapshotRestoreCommand implements EtcdutlCommand {
     private static final String MARK_COMPACTED = "mark-compacted";
     private static final long DEFAULT_MAP_SIZE = 10L << 30;
 
-    @Override
-    public CommandSyntax syntax() {
-        return new CommandSyntax(
+    private SnapshotRestoreCommand() {}
+
+    static EtcdutlCommand create() {
+        return EtcdutlCommand.of(
                 "snapshot restore",
                 "<filename> --data-dir {output dir} [options] [flags]",
                 "Restores an etcd member snapshot to an etcd directory",
+                SnapshotRestoreCommand::run,
                 Flag.string(DATA_DIR, "", "Path to the output data directory"),
                 Flag.string(WAL_DIR, "", "Path to the WAL directory (use --data-dir if none given)"),
                 Flag.string(
@@ -58,8 +59,7 @@ final class SnapshotRestoreCommand implements EtcdutlCommand {
                                 + " --bump-revision > 0, disallowed otherwise)"));
     }
 
-    @Override
-    public void run(ParsedArguments arguments, ToolContext context) {
+    private static void run(ParsedArguments arguments, ToolContext context) {
         if (arguments.positional().size() != 1) {
             throw ExitException.badArguments("snapshot restore requires exactly one argument");
         }
@@ -87,8 +87,7 @@ final class SnapshotRestoreCommand implements EtcdutlCommand {
                     .warn(
                             "snapshot/restore",
                             "revisions go back to those of the snapshot: fencing tokens repeat, and running"
-                                    + " watches miss"
-                                    + " changes; `pharos restore` prevents that",
+                                    + " watches miss changes; `pharos restore` prevents that",
                             new ToolLog.Fields());
         }
     }

@@ -30,28 +30,25 @@ final class V2AuthCommands {
         this.out = context.out();
     }
 
+    /** @throws V2CallException if a request fails */
     void run(String command) throws InterruptedException {
-        try {
-            switch (command) {
-                case "auth enable" -> switchAuthentication("PUT", "Enabled");
-                case "auth disable" -> switchAuthentication("DELETE", "Disabled");
-                case "user add" -> addUser();
-                case "user get" -> getUser();
-                case "user list" -> list(USERS, "users", "user");
-                case "user remove" -> remove(USERS, "User", userName());
-                case "user grant" -> changeRoles("grant");
-                case "user revoke" -> changeRoles("revoke");
-                case "user passwd" -> changePassword();
-                case "role add" -> addRole();
-                case "role get" -> getRole();
-                case "role list" -> list(ROLES, "roles", "role");
-                case "role remove" -> remove(ROLES, "Role", roleName());
-                case "role grant" -> changePermissions("grant");
-                case "role revoke" -> changePermissions("revoke");
-                default -> throw new IllegalArgumentException("unknown command " + command);
-            }
-        } catch (V2CallException failure) {
-            throw V2Context.error("", failure);
+        switch (command) {
+            case "auth enable" -> switchAuthentication("PUT", "Enabled");
+            case "auth disable" -> switchAuthentication("DELETE", "Disabled");
+            case "user add" -> addUser();
+            case "user get" -> getUser();
+            case "user list" -> list(USERS, "users", "user");
+            case "user remove" -> remove(USERS, "User", userName());
+            case "user grant" -> changeRoles("grant");
+            case "user revoke" -> changeRoles("revoke");
+            case "user passwd" -> changePassword();
+            case "role add" -> addRole();
+            case "role get" -> getRole();
+            case "role list" -> list(ROLES, "roles", "role");
+            case "role remove" -> remove(ROLES, "Role", roleName());
+            case "role grant" -> changePermissions("grant");
+            case "role revoke" -> changePermissions("revoke");
+            default -> throw new IllegalArgumentException("unknown command " + command);
         }
     }
 
@@ -64,13 +61,12 @@ final class V2AuthCommands {
     }
 
     private V2Response send(String method, String path) throws InterruptedException {
-        return context.client().send(new V2Request(method, path));
+        return context.send(new V2Request(method, path));
     }
 
     /** Closes the object, and sends it as the new state of a user or a role. */
     private void put(String path, JsonText body) throws InterruptedException {
-        context.client()
-                .send(new V2Request("PUT", path).json(body.close('}').toString()))
+        context.send(new V2Request("PUT", path).json(body.close('}').toString()))
                 .requireSuccess();
     }
 

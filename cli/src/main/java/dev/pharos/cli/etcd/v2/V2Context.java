@@ -3,6 +3,8 @@ package dev.pharos.cli.etcd.v2;
 import dev.pharos.cli.etcd.v2.client.V2CallException;
 import dev.pharos.cli.etcd.v2.client.V2Client;
 import dev.pharos.cli.etcd.v2.client.V2Client.V2ClientOptions;
+import dev.pharos.cli.etcd.v2.client.V2Request;
+import dev.pharos.cli.etcd.v2.client.V2Response;
 import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.PasswordPrompt;
@@ -106,6 +108,11 @@ final class V2Context implements AutoCloseable {
         }
         debugEndpoints(created);
         return created;
+    }
+
+    /** Sends a request with {@link #client}. */
+    V2Response send(V2Request request) throws InterruptedException {
+        return client().send(request);
     }
 
     /** The client with the endpoints as they are given, instead of {@link #client}. */

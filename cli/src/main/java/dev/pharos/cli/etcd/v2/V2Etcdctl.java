@@ -1,6 +1,7 @@
 package dev.pharos.cli.etcd.v2;
 
 import dev.pharos.cli.etcd.v2.V2Context.V2ExitCode;
+import dev.pharos.cli.etcd.v2.client.V2CallException;
 import dev.pharos.cli.frame.ArgumentParser.ArgumentScanner;
 import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.cli.frame.CommandSyntax;
@@ -109,17 +110,23 @@ public final class V2Etcdctl {
             switch (path.indexOf(' ') < 0 ? path : path.substring(0, path.indexOf(' '))) {
                 case "member", "cluster-health" -> new V2MemberCommands(context).run(path);
                 case "auth", "user", "role" -> new V2AuthCommands(context).run(path);
-                case "backup" -> V2BackupCommand.run(context);
+                case "backup" -> backUp(context);
                 case "import" -> new V2ImportCommand(context).run();
                 default -> new V2KeyCommands(context).run(path);
             }
             return 0;
+        } catch (V2CallException failure) {
+            return report(V2Context.error("", failure));
         } catch (ExitException exit) {
-            if (!exit.text().isEmpty()) {
-                err.line(exit.text()).flush();
-            }
-            return exit.status();
+            return report(exit);
         }
+    }
+
+    private int report(ExitException exit) {
+        if (!exit.text().isEmpty()) {
+            err.line(exit.text()).flush();
+        }
+        return exit.status();
     }
 
     /**
@@ -204,26 +211,24 @@ public final class V2Etcdctl {
         }
     }
 
-    /** The v2 command {@code backup}: copies the data directory of a member, which may be a running Pharos. */
-    private static final class V2BackupCommand {
-        static void run(V2Context context) {
-            ParsedArguments arguments = context.arguments();
-            Location from = location(arguments, "data-dir", "wal-dir");
-            Location to = location(arguments, "backup-dir", "backup-wal-dir");
-            try {
-                DataDirCopy.runEvenIfLive(from, to, context.command().progress());
-            } catch (UncheckedIOException failure) {
-                throw ExitException.error(FileErrorText.of(failure));
-            }
+    /** {@code backup}: copies the data directory of a member, which may be a running Pharos. */
+    private static void backUp(V2Context context) {
+        ParsedArguments arguments = context.arguments();
+        Location from = location(arguments, "data-dir", "wal-dir");
+        Location to = location(arguments, "backup-dir", "backup-wal-dir");
+        try {
+            DataDirCopy.runEvenIfLive(from, to, context.command().progress());
+        } catch (UncheckedIOException failure) {
+            throw ExitException.error(FileErrorText.of(failure));
         }
+    }
 
-        private static Location location(ParsedArguments arguments, String dataDir, String walDir) {
-            String directory = arguments
-                    .optionalString(dataDir)
-                    .orElseThrow(() -> ExitException.error("backup needs a directory in --" + dataDir));
-            return new Location(
-                    RawProcessArguments.path(directory),
-                    arguments.optionalString(walDir).map(RawProcessArguments::path));
-        }
+    private static Location location(ParsedArguments arguments, String dataDir, String walDir) {
+        String directory = arguments
+                .optionalString(dataDir)
+                .orElseThrow(() -> ExitException.error("backup needs a directory in --" + dataDir));
+        return new Location(
+                RawProcessArguments.path(directory),
+                arguments.optionalString(walDir).map(RawProcessArguments::path));
     }
 }

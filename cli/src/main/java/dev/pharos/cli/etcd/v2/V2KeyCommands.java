@@ -54,7 +54,7 @@ final class V2KeyCommands {
     }
 
     private V2KeysResult send(V2Request request) throws InterruptedException {
-        return context.client().send(request).event();
+        return context.send(request).event();
     }
 
     private String key() {

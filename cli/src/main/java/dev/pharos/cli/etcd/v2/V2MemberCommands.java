@@ -32,18 +32,15 @@ final class V2MemberCommands {
         this.out = context.out();
     }
 
+    /** @throws V2CallException if a request fails */
     void run(String command) throws InterruptedException {
-        try {
-            switch (command) {
-                case "member list" -> list();
-                case "member add" -> add();
-                case "member remove" -> remove();
-                case "member update" -> update();
-                case "cluster-health" -> checkCluster();
-                default -> throw new IllegalArgumentException("unknown command " + command);
-            }
-        } catch (V2CallException failure) {
-            throw V2Context.error("", failure);
+        switch (command) {
+            case "member list" -> list();
+            case "member add" -> add();
+            case "member remove" -> remove();
+            case "member update" -> update();
+            case "cluster-health" -> checkCluster();
+            default -> throw new IllegalArgumentException("unknown command " + command);
         }
     }
 
@@ -52,7 +49,7 @@ final class V2MemberCommands {
         List<V2JsonObject> members = context.client().members();
         String leader;
         try {
-            V2Response response = context.client().send(new V2Request("GET", MEMBERS + "/leader"));
+            V2Response response = context.send(new V2Request("GET", MEMBERS + "/leader"));
             leader = response.json().string("id");
         } catch (V2CallException failure) {
             throw V2Context.error("Failed to get leader:  ", failure);
@@ -73,7 +70,7 @@ final class V2MemberCommands {
         List<String> words = context.positional(2, "Provide a name and a single member peerURL");
         String name = words.get(0);
         V2Request request = new V2Request("POST", MEMBERS).json(peerUrls(words.get(1)));
-        String id = context.client().send(request).json().string("id");
+        String id = context.send(request).json().string("id");
         out.line("Added member named " + name + " with ID " + id + " to cluster");
         List<String> cluster = new ArrayList<>();
         for (V2JsonObject member : context.client().members()) {
@@ -103,7 +100,7 @@ final class V2MemberCommands {
                             .orElse(""));
         }
         try {
-            V2Response response = context.client().send(new V2Request("DELETE", MEMBERS + "/" + id));
+            V2Response response = context.send(new V2Request("DELETE", MEMBERS + "/" + id));
             if (response.status() != GONE) {
                 response.requireSuccess();
             }
@@ -118,8 +115,7 @@ final class V2MemberCommands {
                 2,
                 "Provide an ID and a list of comma separated peerURL (0xabcd http://example.com,http://example1.com)");
         String body = peerUrls(words.get(1).split(",", -1));
-        context.client()
-                .send(new V2Request("PUT", MEMBERS + "/" + words.get(0)).json(body))
+        context.send(new V2Request("PUT", MEMBERS + "/" + words.get(0)).json(body))
                 .requireSuccess();
         out.line("Updated member with ID " + words.get(0) + " in cluster");
     }

@@ -2,7 +2,6 @@ package dev.pharos.cli.etcd.v2;
 
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
-import dev.pharos.cli.frame.Flag.FlagHelp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +18,7 @@ final class V2Syntax {
                     .withShorthand('D'),
             Flag.string("endpoint", "", "an older name of --endpoints"),
             Flag.string("endpoints", DEFAULT_ENDPOINTS, "URLs of members, separated by commas"),
-            Flag.bool("help", "print this help").withShorthand('h'),
+            Flag.HELP,
             Flag.bool("insecure-discovery", "also use SRV records of members without TLS"),
             Flag.string("key-file", "", "the private key of --cert-file"),
             Flag.bool("no-sync", "use the endpoints as they are, not the URLs that the members publish"),
@@ -171,7 +170,7 @@ final class V2Syntax {
                     .append(" ".repeat(width - each.path().length() + 2));
             page.append(each.summary()).append('\n');
         }
-        page.append("\nGlobal flags:\n").append(FlagHelp.of(GLOBAL_FLAGS));
+        page.append("\nGlobal flags:\n").append(Flag.help(GLOBAL_FLAGS));
         return page.append("\nUse \"etcdctlv2 COMMAND --help\" for the flags of a command.\n")
                 .toString();
     }
@@ -180,7 +179,7 @@ final class V2Syntax {
         String flags = command.flags().isEmpty() ? "" : " [flags]";
         String usage = "etcdctlv2 " + command.path() + flags + " " + command.arguments();
         return command.summary() + "\n\nUsage:\n  " + usage.strip() + "\n"
-                + (flags.isEmpty() ? "" : "\nFlags:\n" + FlagHelp.of(command.flags()))
+                + (flags.isEmpty() ? "" : "\nFlags:\n" + Flag.help(command.flags()))
                 + "\nUse \"etcdctlv2 --help\" for the flags of all commands.\n";
     }
 }

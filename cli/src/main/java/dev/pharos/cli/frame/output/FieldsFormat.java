@@ -1,6 +1,7 @@
 package dev.pharos.cli.frame.output;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import dev.pharos.cli.frame.output.ResponseFormat.ByteDisplay;
 import dev.pharos.cli.frame.output.ResponseFormat.EndpointHealthResult;
 import dev.pharos.cli.frame.output.ResponseFormat.EndpointResponse;
@@ -11,23 +12,13 @@ import dev.pharos.runtime.text.GoStringLiterals;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleDeleteResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleGetResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleListResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleRevokePermissionResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserAddResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserChangePasswordResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserDeleteResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserRevokeRoleResponse;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesResponse;
-import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
@@ -40,22 +31,15 @@ import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
-import dev.pharos.wire.value.KeyRange;
 import java.util.List;
 
 /** {@code --write-out=fields}: one line for each field of a response, with name and value. */
-final class FieldsFormat implements ResponseFormat {
-    private final OutputBuffer buffer;
+final class FieldsFormat extends ResponseFormat {
     private final ByteDisplay display;
 
     FieldsFormat(OutputBuffer buffer, ByteDisplay display) {
-        this.buffer = buffer;
+        super("fields", buffer);
         this.display = display;
-    }
-
-    @Override
-    public String name() {
-        return "fields";
     }
 
     private void field(String name, String value) {
@@ -95,6 +79,12 @@ final class FieldsFormat implements ResponseFormat {
         field(prefix + "Version", pair.getVersion());
         field(prefix + "Value", quoted(pair.getValue()));
         lease(prefix + "Lease", pair.getLease());
+    }
+
+    @Override
+    public void confirm(Message response, String text) {
+        header((ResponseHeader)
+                response.getField(response.getDescriptorForType().findFieldByName("header")));
     }
 
     @Override
@@ -152,11 +142,6 @@ final class FieldsFormat implements ResponseFormat {
         header(response.getHeader());
         lease("ID", response.getID());
         field("TTL", response.getTTL());
-    }
-
-    @Override
-    public void leaseRevoked(long lease, LeaseRevokeResponse response) {
-        header(response.getHeader());
     }
 
     @Override
@@ -220,7 +205,7 @@ final class FieldsFormat implements ResponseFormat {
             field("RaftIndex", EtcdNumberFormat.unsigned(status.getRaftIndex()));
             field("RaftTerm", EtcdNumberFormat.unsigned(status.getRaftTerm()));
             field("RaftAppliedIndex", EtcdNumberFormat.unsigned(status.getRaftAppliedIndex()));
-            field("Errors", "[" + TableRows.joined(status.getErrorsList().asByteStringList(), " ") + "]");
+            field("Errors", "[" + TableFormat.joined(status.getErrorsList().asByteStringList(), " ") + "]");
             field("Endpoint", GoStringLiterals.quote(endpoint.endpoint()));
             field("DowngradeTargetVersion", quoted(status.getDowngradeInfo().getTargetVersionBytes()));
             field("DowngradeEnabled", Boolean.toString(status.getDowngradeInfo().getEnabled()));
@@ -265,50 +250,5 @@ final class FieldsFormat implements ResponseFormat {
         buffer.print("\"Roles\" :");
         response.getRolesList().asByteStringList().forEach(role -> buffer.print(" " + quoted(role)));
         buffer.line("");
-    }
-
-    @Override
-    public void userAdded(String user, AuthUserAddResponse response) {
-        header(response.getHeader());
-    }
-
-    @Override
-    public void userDeleted(String user, AuthUserDeleteResponse response) {
-        header(response.getHeader());
-    }
-
-    @Override
-    public void passwordChanged(AuthUserChangePasswordResponse response) {
-        header(response.getHeader());
-    }
-
-    @Override
-    public void roleGranted(String user, String role, AuthUserGrantRoleResponse response) {
-        header(response.getHeader());
-    }
-
-    @Override
-    public void roleRevoked(String user, String role, AuthUserRevokeRoleResponse response) {
-        header(response.getHeader());
-    }
-
-    @Override
-    public void roleAdded(String role, AuthRoleAddResponse response) {
-        header(response.getHeader());
-    }
-
-    @Override
-    public void roleDeleted(String role, AuthRoleDeleteResponse response) {
-        header(response.getHeader());
-    }
-
-    @Override
-    public void permissionGranted(String role, AuthRoleGrantPermissionResponse response) {
-        header(response.getHeader());
-    }
-
-    @Override
-    public void permissionRevoked(String role, KeyRange keys, AuthRoleRevokePermissionResponse response) {
-        header(response.getHeader());
     }
 }

@@ -26,18 +26,12 @@ import java.util.List;
  * {@code --write-out=json}: one line of JSON for each response. Leases, watches and lists of endpoints don't have the
  * structure of their protobuf messages, but that of etcd's client structs.
  */
-final class JsonFormat extends MessageFormat {
-    private final OutputBuffer buffer;
+final class JsonFormat extends ResponseFormat {
     private final ByteDisplay display;
 
     JsonFormat(OutputBuffer buffer, ByteDisplay display) {
-        this.buffer = buffer;
+        super("json", buffer);
         this.display = display;
-    }
-
-    @Override
-    public String name() {
-        return "json";
     }
 
     @Override

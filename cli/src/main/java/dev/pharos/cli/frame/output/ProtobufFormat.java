@@ -1,20 +1,13 @@
 package dev.pharos.cli.frame.output;
 
 import com.google.protobuf.Message;
-import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 
 /** {@code --write-out=protobuf}: the encoded messages without any delimiters. */
-final class ProtobufFormat extends MessageFormat {
-    private final OutputBuffer buffer;
+final class ProtobufFormat extends ResponseFormat {
 
     ProtobufFormat(OutputBuffer buffer) {
-        this.buffer = buffer;
-    }
-
-    @Override
-    public String name() {
-        return "protobuf";
+        super("protobuf", buffer);
     }
 
     @Override
@@ -25,10 +18,5 @@ final class ProtobufFormat extends MessageFormat {
     @Override
     public void watch(WatchResponse response) {
         message(response.toBuilder().clearWatchId().clearCancelReason().build());
-    }
-
-    @Override
-    public void leases(LeaseLeasesResponse response) {
-        message(response);
     }
 }

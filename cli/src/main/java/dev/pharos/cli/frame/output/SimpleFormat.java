@@ -1,6 +1,7 @@
 package dev.pharos.cli.frame.output;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import dev.pharos.cli.frame.output.ResponseFormat.ByteDisplay;
 import dev.pharos.cli.frame.output.ResponseFormat.EndpointHealthResult;
 import dev.pharos.cli.frame.output.ResponseFormat.EndpointResponse;
@@ -10,71 +11,45 @@ import dev.pharos.runtime.text.EtcdNumberFormat;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleDeleteResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleGetResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleListResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleRevokePermissionResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthStatusResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserAddResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserChangePasswordResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserDeleteResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserGetResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserListResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserRevokeRoleResponse;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
-import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest.DowngradeAction;
-import dev.pharos.wire.proto.etcdserverpb.DowngradeResponse;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesResponse;
-import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
-import dev.pharos.wire.proto.etcdserverpb.Member;
-import dev.pharos.wire.proto.etcdserverpb.MemberAddResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
-import dev.pharos.wire.proto.etcdserverpb.MemberPromoteResponse;
-import dev.pharos.wire.proto.etcdserverpb.MemberRemoveResponse;
-import dev.pharos.wire.proto.etcdserverpb.MemberUpdateResponse;
-import dev.pharos.wire.proto.etcdserverpb.MoveLeaderResponse;
 import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
-import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.ResponseOp;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
-import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** {@code --write-out=simple}: short text, the default. */
-final class SimpleFormat implements ResponseFormat {
+final class SimpleFormat extends ResponseFormat {
     /** Which parts of a key-value pair to print. */
     enum Parts {
         KEYS_AND_VALUES,
         VALUES
     }
 
-    private final OutputBuffer buffer;
     private final ByteDisplay display;
     private final Parts parts;
 
     SimpleFormat(OutputBuffer buffer, ByteDisplay display, Parts parts) {
-        this.buffer = buffer;
+        super("simple", buffer);
         this.display = display;
         this.parts = parts;
-    }
-
-    @Override
-    public String name() {
-        return "simple";
     }
 
     private void pair(KeyValue pair) {
@@ -87,6 +62,16 @@ final class SimpleFormat implements ResponseFormat {
     private String display(ByteString bytes) {
         String text = ByteText.of(bytes);
         return display == ByteDisplay.HEX ? EtcdNumberFormat.escapedBytes(text) : text;
+    }
+
+    @Override
+    public void confirm(Message response, String text) {
+        buffer.line(text);
+    }
+
+    @Override
+    public void confirmClusterChange(Message response, String text) {
+        buffer.line(text);
     }
 
     @Override
@@ -141,11 +126,6 @@ final class SimpleFormat implements ResponseFormat {
     }
 
     @Override
-    public void leaseRevoked(long lease, LeaseRevokeResponse response) {
-        buffer.line("lease " + EtcdNumberFormat.hex16(lease) + " revoked");
-    }
-
-    @Override
     public void leaseRenewed(LeaseKeepAliveResponse response) {
         buffer.line("lease " + EtcdNumberFormat.hex16(response.getID()) + " keepalived with TTL(" + response.getTTL()
                 + ")");
@@ -176,33 +156,7 @@ final class SimpleFormat implements ResponseFormat {
 
     @Override
     public void members(MemberListResponse response) {
-        response.getMembersList().forEach(member -> buffer.line(String.join(", ", TableRows.member(member))));
-    }
-
-    private void memberChanged(String what, long member, ResponseHeader header) {
-        String cluster = EtcdNumberFormat.hexColumn(header.getClusterId());
-        buffer.line("Member " + EtcdNumberFormat.hexColumn(member) + " " + what + " cluster " + cluster);
-    }
-
-    @Override
-    public void memberAdded(MemberAddResponse response) {
-        Member member = response.getMember();
-        memberChanged(member.getIsLearner() ? "added as learner to" : "added to", member.getID(), response.getHeader());
-    }
-
-    @Override
-    public void memberRemoved(long member, MemberRemoveResponse response) {
-        memberChanged("removed from", member, response.getHeader());
-    }
-
-    @Override
-    public void memberUpdated(long member, MemberUpdateResponse response) {
-        memberChanged("updated in", member, response.getHeader());
-    }
-
-    @Override
-    public void memberPromoted(long member, MemberPromoteResponse response) {
-        memberChanged("promoted in", member, response.getHeader());
+        response.getMembersList().forEach(member -> buffer.line(String.join(", ", TableFormat.memberRow(member))));
     }
 
     @Override
@@ -217,28 +171,12 @@ final class SimpleFormat implements ResponseFormat {
 
     @Override
     public void statuses(List<EndpointResponse<StatusResponse>> endpoints) {
-        endpoints.forEach(endpoint -> buffer.line(String.join(", ", TableRows.status(endpoint))));
+        endpoints.forEach(endpoint -> buffer.line(String.join(", ", TableFormat.statusRow(endpoint))));
     }
 
     @Override
     public void hashes(List<EndpointResponse<HashKVResponse>> endpoints) {
-        endpoints.forEach(endpoint -> buffer.line(String.join(", ", TableRows.hash(endpoint))));
-    }
-
-    @Override
-    public void leaderMoved(long from, long to, MoveLeaderResponse response) {
-        buffer.line("Leadership transferred from " + EtcdNumberFormat.hex(from) + " to " + EtcdNumberFormat.hex(to));
-    }
-
-    @Override
-    public void downgrade(DowngradeAction action, DowngradeResponse response) {
-        String what = switch (action) {
-            case VALIDATE -> "validate";
-            case ENABLE -> "enable";
-            case CANCEL -> "cancel";
-            case UNRECOGNIZED -> throw new IllegalStateException("no command asks for this");
-        };
-        buffer.line("Downgrade " + what + " success, cluster version " + ByteText.of(response.getVersionBytes()));
+        endpoints.forEach(endpoint -> buffer.line(String.join(", ", TableFormat.hashRow(endpoint))));
     }
 
     @Override
@@ -256,11 +194,6 @@ final class SimpleFormat implements ResponseFormat {
     }
 
     @Override
-    public void userAdded(String user, AuthUserAddResponse response) {
-        buffer.line("User " + user + " created");
-    }
-
-    @Override
     public void user(String user, AuthUserGetResponse response) {
         buffer.line("User: " + user);
         buffer.print("Roles:");
@@ -271,31 +204,6 @@ final class SimpleFormat implements ResponseFormat {
     @Override
     public void users(AuthUserListResponse response) {
         response.getUsersList().asByteStringList().forEach(user -> buffer.line(ByteText.of(user)));
-    }
-
-    @Override
-    public void userDeleted(String user, AuthUserDeleteResponse response) {
-        buffer.line("User " + user + " deleted");
-    }
-
-    @Override
-    public void passwordChanged(AuthUserChangePasswordResponse response) {
-        buffer.line("Password updated");
-    }
-
-    @Override
-    public void roleGranted(String user, String role, AuthUserGrantRoleResponse response) {
-        buffer.line("Role " + role + " is granted to user " + user);
-    }
-
-    @Override
-    public void roleRevoked(String user, String role, AuthUserRevokeRoleResponse response) {
-        buffer.line("Role " + role + " is revoked from user " + user);
-    }
-
-    @Override
-    public void roleAdded(String role, AuthRoleAddResponse response) {
-        buffer.line("Role " + role + " created");
     }
 
     @Override
@@ -326,38 +234,15 @@ final class SimpleFormat implements ResponseFormat {
         if (range.isSingle()) {
             return key;
         }
-        String end = range.isOpenEnded() ? "<open ended>" : text(range.rangeEnd()) + ")";
+        String end = range.isOpenEnded()
+                ? "<open ended>"
+                : ByteText.of(range.rangeEnd().toByteArray()) + ")";
         boolean isPrefix = !key.isEmpty() && KeyRange.prefixEnd(range.key()).equals(range.rangeEnd());
         return "[" + key + ", " + end + (isPrefix ? " (prefix " + key + ")" : "");
-    }
-
-    private static String text(Bytes bytes) {
-        return ByteText.of(bytes.toByteArray());
     }
 
     @Override
     public void roles(AuthRoleListResponse response) {
         response.getRolesList().asByteStringList().forEach(role -> buffer.line(ByteText.of(role)));
-    }
-
-    @Override
-    public void roleDeleted(String role, AuthRoleDeleteResponse response) {
-        buffer.line("Role " + role + " deleted");
-    }
-
-    @Override
-    public void permissionGranted(String role, AuthRoleGrantPermissionResponse response) {
-        buffer.line("Role " + role + " updated");
-    }
-
-    @Override
-    public void permissionRevoked(String role, KeyRange keys, AuthRoleRevokePermissionResponse response) {
-        String what = "key " + text(keys.key());
-        if (keys.isOpenEnded()) {
-            what = "range [" + text(keys.key()) + ", <open ended>";
-        } else if (!keys.isSingle()) {
-            what = "range [" + text(keys.key()) + ", " + text(keys.rangeEnd()) + ")";
-        }
-        buffer.line("Permission of " + what + " is revoked from role " + role);
     }
 }

@@ -21,7 +21,6 @@ import dev.pharos.recovery.backup.StoreImage;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.AlignedColumns;
-import dev.pharos.runtime.text.FileErrorText;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -124,7 +123,7 @@ public final class BackupCommands {
                 "--" + flag + " takes at least 1s, such as 90m, 12h or 7d; not \"" + text + "\"");
     }
 
-    private static void backUp(RunningCommand command) throws InterruptedException {
+    private static void backUp(RunningCommand command) throws IOException, InterruptedException {
         if (!command.positional().isEmpty()) {
             throw ExitException.badArguments(
                     "unknown command " + command.positional().get(0)
@@ -146,8 +145,6 @@ public final class BackupCommands {
                 backup.runUntil(command::signals);
             }
             log(cluster, "the backup in " + archive + " goes up to revision " + backup.revision());
-        } catch (IOException failure) {
-            throw ExitException.error(FileErrorText.of(failure));
         }
     }
 
@@ -157,7 +154,7 @@ public final class BackupCommands {
         }
     }
 
-    private static void list(RunningCommand command) {
+    private static void list(RunningCommand command) throws IOException {
         String place = required(command, "from");
         ServicesContext.positional(command, 0, 0);
         AlignedColumns table = AlignedColumns.withHead("FROM", "TO", "FIRST REVISION", "LAST REVISION", "SNAPSHOTS");
@@ -184,8 +181,6 @@ public final class BackupCommands {
                         .map(JsonElement::getAsString)
                         .toArray(String[]::new));
             }
-        } catch (IOException failure) {
-            throw ExitException.error(FileErrorText.of(failure));
         }
         command.out().print(CommonFlags.isJsonOutput(command.arguments()) ? rows + "\n" : table.toString());
     }

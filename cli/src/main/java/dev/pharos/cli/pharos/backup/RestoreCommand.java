@@ -17,7 +17,6 @@ import dev.pharos.recovery.backup.StoreImage;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
-import dev.pharos.runtime.text.FileErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,7 +52,7 @@ public final class RestoreCommand implements Command {
     }
 
     @Override
-    public void run(RunningCommand command) throws InterruptedException {
+    public void run(RunningCommand command) throws IOException, InterruptedException {
         ServicesContext.positional(command, 0, 0);
         ParsedArguments arguments = command.arguments();
         boolean isJson = CommonFlags.isJsonOutput(arguments);
@@ -74,8 +73,6 @@ public final class RestoreCommand implements Command {
             command.out()
                     .print(ByteText.ofUnicode(
                             isJson ? json(image, cluster, dirs) : text(image, cluster, dirs, members)));
-        } catch (IOException failure) {
-            throw ExitException.error(FileErrorText.of(failure));
         }
     }
 

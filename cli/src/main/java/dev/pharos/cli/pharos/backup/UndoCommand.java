@@ -29,7 +29,6 @@ import dev.pharos.recovery.undo.UndoWriter;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.ByteText;
-import dev.pharos.runtime.text.FileErrorText;
 import dev.pharos.runtime.text.TerminalText;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
@@ -95,7 +94,7 @@ public final class UndoCommand {
         return Command.of(SYNTAX, UndoCommand::run);
     }
 
-    private static void run(RunningCommand command) throws InterruptedException {
+    private static void run(RunningCommand command) throws IOException, InterruptedException {
         ServicesContext.positional(command, 0, 0);
         if (!command.arguments().isSet("prefix")) {
             throw ExitException.badArguments("--prefix is missing; --prefix '' stands for all keys");
@@ -110,8 +109,6 @@ public final class UndoCommand {
             new UndoCommand(command, cluster).run();
         } catch (CallFailedException failure) {
             throw failure.is(EtcdError.COMPACTED) ? compacted() : failure;
-        } catch (IOException failure) {
-            throw ExitException.error(FileErrorText.of(failure));
         }
     }
 

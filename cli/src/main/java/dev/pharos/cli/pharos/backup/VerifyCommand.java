@@ -19,8 +19,6 @@ import dev.pharos.recovery.backup.Moment;
 import dev.pharos.recovery.backup.NewCluster;
 import dev.pharos.recovery.backup.StoreImage;
 import dev.pharos.recovery.undo.KeyPages;
-import dev.pharos.runtime.process.ExitException;
-import dev.pharos.runtime.text.FileErrorText;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
@@ -48,7 +46,7 @@ final class VerifyCommand implements Command {
     }
 
     @Override
-    public void run(RunningCommand command) throws InterruptedException {
+    public void run(RunningCommand command) throws IOException, InterruptedException {
         ServicesContext.positional(command, 0, 0);
         Moment moment = BackupCommands.moment(command);
         try (ServicesContext cluster = ServicesContext.connect(command);
@@ -71,8 +69,6 @@ final class VerifyCommand implements Command {
                                     ? "The cluster had the same at that revision.\n"
                                     : "It was not compared with a cluster.\n"),
                     () -> json);
-        } catch (IOException failure) {
-            throw ExitException.error(FileErrorText.of(failure));
         }
     }
 

@@ -12,7 +12,6 @@ import dev.pharos.recovery.archive.WorkFolder;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
-import dev.pharos.runtime.text.FileErrorText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -48,7 +47,6 @@ public final class ClusterCommand implements Command {
 
     private static final Flag LEARNER =
             Flag.bool("learner", "the member stays a learner, without a vote, until you promote it");
-    private static final int MANY = Integer.MAX_VALUE;
 
     /** What a command does with its arguments. */
     private interface Action {
@@ -56,15 +54,15 @@ public final class ClusterCommand implements Command {
     }
 
     private final CommandSyntax syntax;
-    private final int minArguments;
-    private final int maxArguments;
     private final Action action;
 
-    private ClusterCommand(CommandSyntax syntax, int minArguments, int maxArguments, Action action) {
+    private ClusterCommand(CommandSyntax syntax, Action action) {
         this.syntax = syntax;
-        this.minArguments = minArguments;
-        this.maxArguments = maxArguments;
         this.action = action;
+    }
+
+    private static Command command(String name, String arguments, String summary, Action action, Flag... flags) {
+        return new ClusterCommand(new CommandSyntax(name, arguments, summary, flags), action);
     }
 
     /** Returns all commands, in the order of the help page. */
@@ -76,128 +74,105 @@ public final class ClusterCommand implements Command {
 
     private static Stream<Command> forProcesses() {
         return Stream.of(
-                new ClusterCommand(
-                        new CommandSyntax(
-                                "start",
-                                "[COUNT | NAME...] [-- FLAG...]",
-                                START,
-                                Flag.bool(
-                                        "secure",
-                                        "with TLS and a user root; certificates and password are in DIR/security")),
-                        0,
-                        MANY,
-                        ClusterOperations::start),
-                new ClusterCommand(
-                        new CommandSyntax("status", "", "Shows the members"),
-                        0,
-                        0,
-                        (cluster, none) -> cluster.status()),
-                new ClusterCommand(
-                        new CommandSyntax("endpoints", "", "Prints the members' addresses, for --endpoints"),
-                        0,
-                        0,
+                command(
+                        "start",
+                        "[COUNT | NAME...] [-- FLAG...]",
+                        START,
+                        ClusterOperations::start,
+                        Flag.bool("secure", "with TLS and a user root; certificates and password are in DIR/security")),
+                command("status", "", "Shows the members", (cluster, none) -> cluster.status()),
+                command(
+                        "endpoints",
+                        "",
+                        "Prints the members' addresses, for --endpoints",
                         (cluster, none) -> cluster.endpoints()),
-                new ClusterCommand(
-                        new CommandSyntax("stop", "[NAME...]", "Stops all members, or these"),
-                        0,
-                        MANY,
+                command(
+                        "stop",
+                        "[NAME...]",
+                        "Stops all members, or these",
                         (cluster, names) -> cluster.processes().stop(cluster.named(names))),
-                new ClusterCommand(
-                        new CommandSyntax(
-                                "restart", "[NAME...]", "Restarts all members, or these, one after the other"),
-                        0,
-                        MANY,
+                command(
+                        "restart",
+                        "[NAME...]",
+                        "Restarts all members, or these, one after the other",
                         (cluster, names) -> cluster.processes().restart(cluster.named(names))),
-                new ClusterCommand(
-                        new CommandSyntax(
-                                "kill", "NAME...", "Ends members at once (SIGKILL); nothing acknowledged is lost"),
-                        1,
-                        MANY,
+                command(
+                        "kill",
+                        "NAME...",
+                        "Ends members at once (SIGKILL); nothing acknowledged is lost",
                         (cluster, names) -> cluster.processes().kill(cluster.named(names))),
-                new ClusterCommand(
-                        new CommandSyntax("pause", "NAME...", "Freezes members (SIGSTOP)"),
-                        1,
-                        MANY,
+                command(
+                        "pause",
+                        "NAME...",
+                        "Freezes members (SIGSTOP)",
                         (cluster, names) -> cluster.processes().signal(cluster.named(names), "STOP", "is frozen")),
-                new ClusterCommand(
-                        new CommandSyntax("resume", "NAME...", "Lets frozen members go on"),
-                        1,
-                        MANY,
+                command(
+                        "resume",
+                        "NAME...",
+                        "Lets frozen members go on",
                         (cluster, names) -> cluster.processes().signal(cluster.named(names), "CONT", "goes on")));
     }
 
     private static Stream<Command> forMembership() {
         return Stream.of(
-                new ClusterCommand(
-                        new CommandSyntax(
-                                "add", "[NAME]", "Adds a member to the running cluster, and starts it", LEARNER),
-                        0,
-                        1,
-                        ClusterOperations::add),
-                new ClusterCommand(
-                        new CommandSyntax(
-                                "join",
-                                "HOST:PORT [NAME]",
-                                "Adds a member to a cluster of Pharos or etcd that was started otherwise",
-                                LEARNER),
-                        1,
-                        2,
-                        ClusterOperations::join),
-                new ClusterCommand(
-                        new CommandSyntax("promote", "NAME", "Makes a voter of a learner, once it has caught up"),
-                        1,
-                        1,
+                command(
+                        "add",
+                        "[NAME]",
+                        "Adds a member to the running cluster, and starts it",
+                        ClusterOperations::add,
+                        LEARNER),
+                command(
+                        "join",
+                        "HOST:PORT [NAME]",
+                        "Adds a member to a cluster of Pharos or etcd that was started otherwise",
+                        ClusterOperations::join,
+                        LEARNER),
+                command(
+                        "promote",
+                        "NAME",
+                        "Makes a voter of a learner, once it has caught up",
                         (cluster, names) -> cluster.promote(names.get(0))),
-                new ClusterCommand(
-                        new CommandSyntax("remove", "NAME", "Removes a member; its data is kept in DIR/removed"),
-                        1,
-                        1,
+                command(
+                        "remove",
+                        "NAME",
+                        "Removes a member; its data is kept in DIR/removed",
                         (cluster, names) -> cluster.remove(names.get(0))),
-                new ClusterCommand(
-                        new CommandSyntax("replace", "NAME", "Removes a dead member, and adds a new one in its place"),
-                        1,
-                        1,
+                command(
+                        "replace",
+                        "NAME",
+                        "Removes a dead member, and adds a new one in its place",
                         (cluster, names) -> cluster.replace(names.get(0))));
     }
 
     private static Stream<Command> forRecovery() {
         return Stream.of(
-                new ClusterCommand(
-                        new CommandSyntax(
-                                "restore",
-                                "BACKUP [COUNT]",
-                                """
+                command(
+                        "restore",
+                        "BACKUP [COUNT]",
+                        """
                                 Starts the stopped cluster, or a new one, from a backup
                                 BACKUP is the directory or s3://BUCKET/FOLDER of pharos backup, or a file of
                                 etcdctl snapshot save. The former data is kept in DIR/removed.""",
-                                BackupCommands.TO_MOMENT,
-                                BackupCommands.KEY_FILE,
-                                BackupCommands.LEASE_WAIT),
-                        1,
-                        2,
-                        ClusterOperations::restore),
-                new ClusterCommand(
-                        new CommandSyntax(
-                                "recover",
-                                "[NAME...]",
-                                """
+                        ClusterOperations::restore,
+                        BackupCommands.TO_MOMENT,
+                        BackupCommands.KEY_FILE,
+                        BackupCommands.LEASE_WAIT),
+                command(
+                        "recover",
+                        "[NAME...]",
+                        """
                                 Goes on after the majority of the members is lost for ever; it shows the loss, and asks
                                 It compares the data of all members, or of these, and builds all members anew from
                                 the most complete. For a cluster on several machines, run it with --data-dir on a
                                 survivor's. See docs/operate/recovery.md.""",
-                                Flag.string(
-                                        "data-dir",
-                                        "",
-                                        "recover the stopped member in this directory, in place of DIR"),
-                                Flag.string("wal-dir", "", "that member's --wal-dir, if it has one"),
-                                Flag.string("from", "", "a continuous backup, which is used if it has more writes"),
-                                BackupCommands.KEY_FILE,
-                                BackupCommands.LEASE_WAIT,
-                                Confirmation.DRY_RUN,
-                                Confirmation.YES),
-                        0,
-                        MANY,
-                        ClusterOperations::recover));
+                        ClusterOperations::recover,
+                        Flag.string("data-dir", "", "recover the stopped member in this directory, in place of DIR"),
+                        Flag.string("wal-dir", "", "that member's --wal-dir, if it has one"),
+                        Flag.string("from", "", "a continuous backup, which is used if it has more writes"),
+                        BackupCommands.KEY_FILE,
+                        BackupCommands.LEASE_WAIT,
+                        Confirmation.DRY_RUN,
+                        Confirmation.YES));
     }
 
     @Override
@@ -206,10 +181,10 @@ public final class ClusterCommand implements Command {
     }
 
     @Override
-    public void run(RunningCommand command) throws InterruptedException {
+    public void run(RunningCommand command) throws IOException, InterruptedException {
         List<String> arguments =
                 command.positional().stream().map(ByteText::toUnicode).toList();
-        if (arguments.size() < minArguments || arguments.size() > maxArguments) {
+        if (!fitsUsage(arguments.size())) {
             throw ExitException.badArguments(
                     ("usage: pharos cluster " + syntax.path() + " " + syntax.arguments()).strip());
         }
@@ -237,12 +212,21 @@ public final class ClusterCommand implements Command {
             if (isJson) {
                 cluster.status();
             }
-        } catch (IOException failure) {
-            throw ExitException.error(FileErrorText.of(failure));
         }
     }
 
-    private static void recoverInPlace(RunningCommand command) throws InterruptedException {
+    /** In the usage line, words in brackets are optional, and three dots allow any number of further arguments. */
+    private boolean fitsUsage(int count) {
+        String usage = syntax.arguments();
+        return count >= countWords(usage.replaceAll("\\[.*?]", ""))
+                && (usage.contains("...") || count <= countWords(usage));
+    }
+
+    private static int countWords(String text) {
+        return text.isBlank() ? 0 : text.strip().split(" +", -1).length;
+    }
+
+    private static void recoverInPlace(RunningCommand command) throws IOException, InterruptedException {
         if (!command.positional().isEmpty() || CommonFlags.isJsonOutput(command.arguments())) {
             throw ExitException.badArguments("--data-dir takes neither names of members nor -o json");
         }
@@ -259,8 +243,6 @@ public final class ClusterCommand implements Command {
                             command.arguments().isTrue(Confirmation.DRY_RUN.name())
                                     ? Optional.empty()
                                     : Optional.of(question -> Confirmation.require(command, question)));
-        } catch (IOException failure) {
-            throw ExitException.error(FileErrorText.of(failure));
         }
     }
 

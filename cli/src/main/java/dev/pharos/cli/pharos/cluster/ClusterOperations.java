@@ -90,7 +90,7 @@ final class ClusterOperations implements AutoCloseable {
                 folder.createSecrets();
             }
             folder.saveFlags(flags);
-            found(count);
+            createMembers(count);
         } else if (asksForSecurity && !folder.isSecure()) {
             throw refusal("was created without --secure; choose another folder with --dir");
         } else if (hasCount && count != size) {
@@ -125,7 +125,7 @@ final class ClusterOperations implements AutoCloseable {
         return Integer.parseInt(word);
     }
 
-    private void found(int count) throws IOException {
+    private void createMembers(int count) throws IOException {
         List<LocalMember> members = new ArrayList<>();
         for (int number = 1; number <= count; number++) {
             members.add(folder.newMember(
@@ -170,7 +170,7 @@ final class ClusterOperations implements AutoCloseable {
         if (known.isPresent()
                 && !known.get().isRunning()
                 && !Files.exists(known.get().data())) {
-            enter(contact.isPresent() ? contact.get() : calls.findContact(name), known.get(), isLearner);
+            joinAsLearner(contact.isPresent() ? contact.get() : calls.findContact(name), known.get(), isLearner);
         } else if (known.isPresent()) {
             if (contact.isPresent()
                     && calls.members(contact.get()).stream()
@@ -187,7 +187,7 @@ final class ClusterOperations implements AutoCloseable {
             throw refusal("has " + MAX_MEMBERS + " members, which is the most");
         } else {
             LocalMember member = folder.newMember(name, firstPort);
-            enter(contact.isPresent() ? contact.get() : calls.findContact(""), member, isLearner);
+            joinAsLearner(contact.isPresent() ? contact.get() : calls.findContact(""), member, isLearner);
         }
     }
 
@@ -195,7 +195,8 @@ final class ClusterOperations implements AutoCloseable {
      * Adds a member to the cluster of the contact, and starts it. It is a learner until it has caught up, and is
      * removed again if it doesn't get there, so it never costs the cluster its majority.
      */
-    private void enter(String contact, LocalMember member, boolean isLearner) throws IOException, InterruptedException {
+    private void joinAsLearner(String contact, LocalMember member, boolean isLearner)
+            throws IOException, InterruptedException {
         List<String> cluster = new ArrayList<>(List.of(member.name() + "=" + member.peerUrl()));
         for (Member other : calls.members(contact)) {
             if (other.getPeerURLsList().contains(member.peerUrl())
@@ -305,7 +306,7 @@ final class ClusterOperations implements AutoCloseable {
         }
         leave(contact, name);
         putAway(member);
-        enter(calls.findContact(""), member, false);
+        joinAsLearner(calls.findContact(""), member, false);
     }
 
     void restore(List<String> words) throws IOException, InterruptedException {
@@ -321,9 +322,9 @@ final class ClusterOperations implements AutoCloseable {
             NewCluster cluster = NewCluster.of(image, BackupCommands.leaseWait(command), work, command.progress());
             say("Restored " + cluster.keys() + " keys, as they were at " + image + ".");
             if (size == 0) {
-                found(count);
+                createMembers(count);
             }
-            succeed(cluster);
+            replaceCluster(cluster);
         }
     }
 
@@ -342,7 +343,7 @@ final class ClusterOperations implements AutoCloseable {
             }
             Confirmation.require(command, "This stops all members and rebuilds them from that data. Continue?");
             processes.stop(running);
-            succeed(recovery.rebuild(survivor));
+            replaceCluster(recovery.rebuild(survivor));
         }
     }
 
@@ -353,7 +354,7 @@ final class ClusterOperations implements AutoCloseable {
     }
 
     /** Gives all members, which are stopped, the data of a new cluster, and starts them. */
-    private void succeed(NewCluster cluster) throws IOException, InterruptedException {
+    private void replaceCluster(NewCluster cluster) throws IOException, InterruptedException {
         List<LocalMember> members = folder.members();
         DurableDirectories.remove(folder.draft());
         for (LocalMember member : members) {

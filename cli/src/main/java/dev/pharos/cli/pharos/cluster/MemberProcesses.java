@@ -11,31 +11,17 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Starts and ends the processes of members, and says what it does. Each method can be repeated. Not thread-safe. */
-final class MemberProcesses {
+record MemberProcesses(
+        ClusterFolder folder,
+        ClusterCalls calls,
+        Map<String, String> environment,
+        Duration timeout,
+        Consumer<String> out) {
     private static final Duration END_TIMEOUT = Duration.ofSeconds(60);
-
-    private final ClusterFolder folder;
-    private final ClusterCalls calls;
-    private final Map<String, String> environment;
-    private final Duration wait;
-    private final Consumer<String> out;
-
-    MemberProcesses(
-            ClusterFolder folder,
-            ClusterCalls calls,
-            Map<String, String> environment,
-            Duration wait,
-            Consumer<String> out) {
-        this.folder = folder;
-        this.calls = calls;
-        this.environment = environment;
-        this.wait = wait;
-        this.out = out;
-    }
 
     /** Returns the same processes, for members that wait on purpose before they serve. */
     MemberProcesses waitingLonger(Duration more) {
-        return new MemberProcesses(folder, calls, environment, wait.plus(more), out);
+        return new MemberProcesses(folder, calls, environment, timeout.plus(more), out);
     }
 
     /** Starts those that don't run, all at once because they may need each other, and waits until they serve. */
@@ -62,8 +48,8 @@ final class MemberProcesses {
             out.accept("starting " + started.stream().map(LocalMember::name).collect(Collectors.joining(", ")));
         }
         for (LocalMember member : members) {
-            if (!ClusterCalls.await(wait, () -> allRun(members) && calls.serves(member))) {
-                throw new IllegalStateException(member.name() + " does not serve after " + GoDuration.format(wait)
+            if (!ClusterCalls.await(timeout, () -> allRun(members) && calls.serves(member))) {
+                throw new IllegalStateException(member.name() + " does not serve after " + GoDuration.format(timeout)
                         + "; it needs a majority of the members. Its log is " + member.log());
             }
             out.accept(member.name() + " serves: process "

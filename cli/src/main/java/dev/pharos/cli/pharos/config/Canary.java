@@ -33,10 +33,10 @@ final class Canary implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** For an instance with little processor time to answer at all, or to apply a change. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
     /** After this, a file without volunteers is taken to have no readers. */
-    private static final Duration ROLL_CALL_TIME = ConfigQuestion.VOLUNTEER_TIME.plusSeconds(3);
+    private static final Duration VOLUNTEER_TIMEOUT = ConfigQuestion.VOLUNTEER_TIME.plusSeconds(3);
 
     /** The change must not go on. */
     static final class FailedException extends Exception {
@@ -119,7 +119,7 @@ final class Canary implements AutoCloseable {
                 .toList()));
         long start = System.nanoTime();
         while (!open.isEmpty()
-                && System.nanoTime() - start < (chosen.isEmpty() ? PATIENCE : ROLL_CALL_TIME).toNanos()) {
+                && System.nanoTime() - start < (chosen.isEmpty() ? RESPONSE_TIMEOUT : VOLUNTEER_TIMEOUT).toNanos()) {
             pause();
             SortedMap<String, ConfigReport> reports = store.reports(store.folder.reports());
             List<ConfigMarker> done =
@@ -223,7 +223,7 @@ final class Canary implements AutoCloseable {
 
     private void awaitAll(String complaint, Predicate<ConfigReport> condition)
             throws InterruptedException, FailedException {
-        for (long end = System.nanoTime() + PATIENCE.toNanos(); ; pause()) {
+        for (long end = System.nanoTime() + RESPONSE_TIMEOUT.toNanos(); ; pause()) {
             Optional<String> late = lagging(judge(), condition);
             if (late.isEmpty()) {
                 return;
@@ -244,7 +244,7 @@ final class Canary implements AutoCloseable {
         Predicate<ConfigReport> isBack = report -> answers(report, call)
                 && report.state().trial().isEmpty()
                 && report.illness().isEmpty();
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + RESPONSE_TIMEOUT.toNanos();
         Optional<String> late = lagging(reportsOfCanaries(), isBack);
         while (late.isPresent() && System.nanoTime() - end < 0) {
             // Also after a signal.

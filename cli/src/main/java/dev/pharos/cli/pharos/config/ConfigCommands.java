@@ -23,7 +23,6 @@ import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.ByteText;
-import dev.pharos.runtime.text.FileErrorText;
 import dev.pharos.runtime.text.TerminalText;
 import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.value.Bytes;
@@ -173,8 +172,6 @@ public final class ConfigCommands {
             List<String> arguments = ServicesContext.positional(command, min, max);
             try (ServicesContext cluster = ServicesContext.connect(command)) {
                 action.run(new ConfigCommands(command, cluster), arguments);
-            } catch (IOException failure) {
-                throw ExitException.error(FileErrorText.of(failure));
             }
         });
     }

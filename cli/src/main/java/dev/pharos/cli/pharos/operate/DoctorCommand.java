@@ -18,7 +18,6 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.runtime.process.BuildInfo;
-import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.wire.error.EtcdError;
@@ -113,7 +112,7 @@ public final class DoctorCommand implements Command {
             }
         }
         if (!diagnosis.problems.isEmpty()) {
-            throw new ExitException(ExitCode.ERROR, "");
+            throw ExitException.error("");
         }
     }
 

@@ -16,12 +16,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Formats instances as text: as a table, or one instance with all details. */
-final class InstanceFormatter {
-    private final Instant now;
-
-    InstanceFormatter(Instant now) {
-        this.now = now;
-    }
+record InstanceFormatter(Instant now) {
 
     /** A table with one line for each instance. */
     String list(Iterable<InstanceRecord> instances) {

@@ -3,7 +3,6 @@ package dev.pharos.cli.pharos.services;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
-import dev.pharos.cli.frame.Flag.ValueType;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.discovery.DiscoveryClient;
@@ -28,17 +27,13 @@ public final class RegisterServiceCommand implements Command {
                 Flag.duration("grace", "2s", "at shutdown, wait at most this long until no new calls arrive"),
                 Flag.string("host", "", "address for other programs; detected by default"),
                 Flag.string("id", "", "id of the instance; host and first port by default"),
-                strings("metadata", "NAME=VALUE; can be repeated"),
-                strings("port", "NAME=NUMBER; can be repeated"),
-                strings("tag", "a tag; can be repeated"),
+                Flag.strings("metadata", "", "NAME=VALUE; can be repeated"),
+                Flag.strings("port", "", "NAME=NUMBER; can be repeated"),
+                Flag.strings("tag", "", "a tag; can be repeated"),
                 Flag.duration("ttl", "10s", "remove the instance after this time if this program crashes"),
                 Flag.string("version", "", "version of the program"),
                 Flag.integer("weight", "100", "share of the calls, relative to other instances"),
                 Flag.string("zone", "", "zone of the instance"));
-    }
-
-    private static Flag strings(String name, String summary) {
-        return new Flag(name, Flag.NO_SHORTHAND, ValueType.STRINGS, "", summary);
     }
 
     @Override
@@ -73,7 +68,7 @@ public final class RegisterServiceCommand implements Command {
                     .withWeight(Math.toIntExact(arguments.integer("weight")))
                     .withTtl(arguments.duration("ttl"))
                     .withDrainTimeout(arguments.duration("grace"));
-            for (Map.Entry<String, String> port : NameValueArguments.parse(strings(arguments, "port"), "a port")
+            for (Map.Entry<String, String> port : ServiceCommands.parsePairs(strings(arguments, "port"), "a port")
                     .entrySet()) {
                 registrationRequest = registrationRequest.withPort(port.getKey(), Integer.parseInt(port.getValue()));
             }
@@ -98,7 +93,7 @@ public final class RegisterServiceCommand implements Command {
                 ServicesContext.optionalString(runningCommand, "zone").orElse(""),
                 ServicesContext.optionalString(runningCommand, "version").orElse(""),
                 new TreeSet<>(strings(runningCommand.arguments(), "tag")),
-                NameValueArguments.parse(strings(runningCommand.arguments(), "metadata"), "metadata"));
+                ServiceCommands.parsePairs(strings(runningCommand.arguments(), "metadata"), "metadata"));
     }
 
     private static List<String> strings(ParsedArguments arguments, String flag) {

@@ -16,7 +16,6 @@ import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.recovery.backup.ClusterAccess;
-import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.TerminalText;
@@ -148,7 +147,7 @@ public final class ServicesContext implements AutoCloseable {
 
     /** The value of a flag as ordinary text; empty if it isn't set. */
     public static Optional<String> optionalString(RunningCommand command, String flag) {
-        return Optional.of(ByteText.toUnicode(command.arguments().string(flag))).filter(text -> !text.isEmpty());
+        return command.arguments().optionalString(flag).map(ByteText::toUnicode);
     }
 
     public Client client() {
@@ -217,8 +216,8 @@ public final class ServicesContext implements AutoCloseable {
     /** Also mentions programs that still call instances which the registry has lost. */
     private ExitException notFound(String service, String text) {
         FollowerSummary summary = registry().followers(service);
-        return new ExitException(
-                ExitCode.ERROR, ByteText.ofUnicode(text + (summary.holdingCount() == 0 ? "" : "; " + summary.text())));
+        return ExitException.error(
+                ByteText.ofUnicode(text + (summary.holdingCount() == 0 ? "" : "; " + summary.text())));
     }
 
     /** Prints a result in the requested format. */

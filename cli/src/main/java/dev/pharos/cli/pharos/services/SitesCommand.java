@@ -178,7 +178,7 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
                 context.admin()
                         .updateSettings(
                                 names.get(done),
-                                before -> ServiceSettingsCommand.merge(before, Map.of(FailoverPolicy.DRAINED, value)));
+                                before -> ServiceCommands.merge(before, Map.of(FailoverPolicy.DRAINED, value)));
             } catch (CallFailedException failure) {
                 throw new IllegalStateException(
                         "only " + done + " of " + names.size() + " services were changed, so run this again: "

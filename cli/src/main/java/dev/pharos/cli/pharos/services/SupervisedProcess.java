@@ -19,21 +19,12 @@ import java.util.concurrent.TimeUnit;
  *      |                                 |
  *      +-------- command ends -----------+--&gt; deregistered
  * </pre>
+ *
+ * @param awaitsPort whether to register only when the command accepts connections at the first port
  */
-final class SupervisedProcess {
+record SupervisedProcess(RunningCommand runningCommand, RegistrationReporter reporter, boolean awaitsPort) {
     private static final long POLL_MILLIS = 100;
     private static final int CONNECT_TIMEOUT_MILLIS = 500;
-
-    private final RunningCommand runningCommand;
-    private final RegistrationReporter reporter;
-    private final boolean awaitsPort;
-
-    /** @param awaitsPort whether to register only when the command accepts connections at the first port */
-    SupervisedProcess(RunningCommand runningCommand, RegistrationReporter reporter, boolean awaitsPort) {
-        this.runningCommand = runningCommand;
-        this.reporter = reporter;
-        this.awaitsPort = awaitsPort;
-    }
 
     /** @throws ExitException with the exit code of the command if that isn't 0 */
     void run(List<String> command) throws InterruptedException {

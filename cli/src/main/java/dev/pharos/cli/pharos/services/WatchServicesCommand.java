@@ -209,18 +209,15 @@ public final class WatchServicesCommand implements Command {
     private record SettingsChange(String service, ServiceSettings before, ServiceSettings after) {
         /** The changed settings of an update, ordered by service. */
         static List<SettingsChange> of(CatalogUpdate update) {
-            return new TreeSet<>(update.changed())
-                    .stream()
-                            .map(service -> new SettingsChange(
-                                    service,
-                                    update.before()
-                                            .getOrDefault(service, ServiceSnapshot.EMPTY)
-                                            .settings(),
-                                    update.after()
-                                            .getOrDefault(service, ServiceSnapshot.EMPTY)
-                                            .settings()))
-                            .filter(change -> !change.before.equals(change.after))
-                            .toList();
+            List<SettingsChange> all = new ArrayList<>();
+            for (String service : new TreeSet<>(update.changed())) {
+                ServiceSnapshot before = update.before().getOrDefault(service, ServiceSnapshot.EMPTY);
+                ServiceSnapshot after = update.after().getOrDefault(service, ServiceSnapshot.EMPTY);
+                if (!before.settings().equals(after.settings())) {
+                    all.add(new SettingsChange(service, before.settings(), after.settings()));
+                }
+            }
+            return all;
         }
 
         /** One line of text. */
@@ -229,7 +226,7 @@ public final class WatchServicesCommand implements Command {
         }
 
         private static String text(ServiceSettings settings) {
-            return settings.values().isEmpty() ? "-" : ServiceFormatter.settings(settings, ", ");
+            return settings.values().isEmpty() ? "-" : ServiceCommands.formatSettings(settings, ", ");
         }
 
         JsonObject json() {

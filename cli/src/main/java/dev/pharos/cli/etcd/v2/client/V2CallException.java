@@ -1,14 +1,13 @@
 package dev.pharos.cli.etcd.v2.client;
 
+import java.util.List;
+
 /** A failed request of the v2 API. The message has the wording of etcd's client. */
 public final class V2CallException extends RuntimeException {
     public static final int KEY_NOT_FOUND = 100;
     public static final int NOT_A_DIRECTORY = 104;
     public static final int UNAUTHORIZED = 110;
     public static final int HISTORY_CLEARED = 401;
-
-    /** Go's wording for a certificate that no trusted CA has signed. */
-    static final String UNKNOWN_AUTHORITY = "x509: certificate signed by unknown authority";
 
     private static final long serialVersionUID = 1;
 
@@ -25,37 +24,55 @@ public final class V2CallException extends RuntimeException {
     private final Kind kind;
     private final int errorCode;
     private final long storeIndex;
-    private final String details;
+    private final String errors;
+    private final String hint;
+    private final boolean isUntrusted;
 
-    V2CallException(Kind kind, String text, String details) {
-        this(kind, text, details, 0, 0);
+    /** @param hint a line with advice; may be empty */
+    V2CallException(Kind kind, String text, String hint) {
+        this(kind, text, "", hint, false, 0, 0);
     }
 
-    private V2CallException(Kind kind, String text, String details, int errorCode, long storeIndex) {
+    private V2CallException(
+            Kind kind, String text, String errors, String hint, boolean isUntrusted, int errorCode, long storeIndex) {
         super(text, null, false, false);
         this.kind = kind;
+        this.errors = errors;
+        this.hint = hint;
+        this.isUntrusted = isUntrusted;
         this.errorCode = errorCode;
         this.storeIndex = storeIndex;
-        this.details = details;
-    }
-
-    static V2CallException refused(String text) {
-        return new V2CallException(Kind.REFUSED, text, "");
     }
 
     /** An error of the keys API. */
-    static V2CallException ofKey(int errorCode, String message, String cause, long index, String details) {
+    static V2CallException ofKey(int errorCode, String message, String cause, long index, String hint) {
         String text = errorCode + ": " + message + " (" + cause + ") [" + index + "]";
-        return new V2CallException(Kind.REFUSED, text, details, errorCode, index);
+        return new V2CallException(Kind.REFUSED, text, "", hint, false, errorCode, index);
+    }
+
+    /**
+     * No endpoint has given a usable response.
+     *
+     * @param isUntrusted whether one of them has a certificate that no trusted CA has signed
+     */
+    static V2CallException unavailable(Kind kind, List<String> errors, String hint, boolean isUntrusted) {
+        StringBuilder text = new StringBuilder("client: etcd cluster is unavailable or misconfigured");
+        StringBuilder lines = new StringBuilder();
+        for (int i = 0; i < errors.size(); i++) {
+            String line = "error #" + i + ": " + errors.get(i) + "\n";
+            text.append("; ").append(line);
+            lines.append(line);
+        }
+        return new V2CallException(kind, text.toString(), lines.toString(), hint, isUntrusted, 0, 0);
     }
 
     /** If a server's certificate isn't trusted, returns this failure with a hint at the flag for the CA. */
     public V2CallException withHintForCa(String flag) {
-        if (!details.contains(UNKNOWN_AUTHORITY) || !hintSuffix().isEmpty()) {
+        if (!isUntrusted || !hint.isEmpty()) {
             return this;
         }
-        String hint = "Hint: the certificate of the server isn't trusted; name the file of its CA with " + flag;
-        return new V2CallException(kind, text(), details + hint, errorCode, storeIndex);
+        String advice = "Hint: the certificate of the server isn't trusted; name the file of its CA with " + flag;
+        return new V2CallException(kind, text(), errors, advice, true, errorCode, storeIndex);
     }
 
     public Kind kind() {
@@ -74,8 +91,7 @@ public final class V2CallException extends RuntimeException {
 
     /** A line with advice, after a line feed; empty if there is none. */
     public String hintSuffix() {
-        int hint = details.indexOf("Hint: ");
-        return hint < 0 ? "" : "\n" + details.substring(hint);
+        return hint.isEmpty() ? "" : "\n" + hint;
     }
 
     public String text() {
@@ -84,6 +100,6 @@ public final class V2CallException extends RuntimeException {
 
     /** Further lines for the user; may be empty. */
     public String details() {
-        return details;
+        return errors + hint;
     }
 }

@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * thread needs a {@link #copy}.
  */
 public final class V2Client implements AutoCloseable {
-    private static final String UNAVAILABLE = "client: etcd cluster is unavailable or misconfigured";
     private static final String DEADLINE_EXCEEDED = "context deadline exceeded";
     private static final String OUTCOME_UNKNOWN =
             "Hint: the change may have taken effect, so it was not sent again; check before you repeat it";
@@ -207,6 +206,7 @@ public final class V2Client implements AutoCloseable {
         long deadline = deadline();
         List<String> errors = new ArrayList<>();
         boolean isAnyReached = false;
+        boolean isUntrusted = false;
         while (errors.size() < endpoints.size()) {
             URI endpoint = endpoints.get(current);
             requestLog.accept("cURL Command: curl -X " + request.method() + " " + endpoint + request.target()
@@ -225,20 +225,21 @@ public final class V2Client implements AutoCloseable {
                 errors.add("client: endpoint " + endpoint + " exceeded header timeout");
             } catch (IOException failure) {
                 errors.add(describe(failure));
+                isUntrusted |= isUnknownAuthority(failure);
                 isAnyReached |= !(failure instanceof DialException);
             }
             isAnyReached |= isSent;
             disconnect();
             current = (current + 1) % endpoints.size();
             if (isSent && request.isWrite()) {
-                throw unavailable(Kind.UNAVAILABLE, errors, OUTCOME_UNKNOWN);
+                throw V2CallException.unavailable(Kind.UNAVAILABLE, errors, OUTCOME_UNKNOWN, isUntrusted);
             }
             if (!request.isWatch() && System.nanoTime() - deadline >= 0) {
                 throw new V2CallException(Kind.UNREACHABLE, DEADLINE_EXCEEDED, "");
             }
             deadline = request.isWatch() ? deadline() : deadline;
         }
-        throw unavailable(isAnyReached ? Kind.UNAVAILABLE : Kind.UNREACHABLE, errors, "");
+        throw V2CallException.unavailable(isAnyReached ? Kind.UNAVAILABLE : Kind.UNREACHABLE, errors, "", isUntrusted);
     }
 
     private static String serverError(URI endpoint, Response response) throws IOException {
@@ -248,17 +249,6 @@ public final class V2Client implements AutoCloseable {
                 .orElse("");
         return "client: etcd member " + endpoint + " returns server error ["
                 + (reason.isEmpty() ? Integer.toString(response.status()) : reason) + "]";
-    }
-
-    private static V2CallException unavailable(Kind kind, List<String> errors, String hint) {
-        StringBuilder text = new StringBuilder(UNAVAILABLE);
-        StringBuilder details = new StringBuilder();
-        for (int i = 0; i < errors.size(); i++) {
-            String line = "error #" + i + ": " + errors.get(i) + "\n";
-            text.append("; ").append(line);
-            details.append(line);
-        }
-        return new V2CallException(kind, text.toString(), details + hint);
     }
 
     private Response exchange(V2Connection connected, V2Request request, int timeoutMillis) throws IOException {
@@ -311,8 +301,8 @@ public final class V2Client implements AutoCloseable {
     }
 
     private static String describe(Exception failure) {
-        if (failure instanceof SSLException && isUnknownAuthority(failure)) {
-            return V2CallException.UNKNOWN_AUTHORITY;
+        if (isUnknownAuthority(failure)) {
+            return "x509: certificate signed by unknown authority";
         }
         return ByteText.ofUnicode(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
     }
@@ -355,6 +345,9 @@ public final class V2Client implements AutoCloseable {
 
     /** Whether a handshake failed because no trusted CA has signed the certificate of the server. */
     private static boolean isUnknownAuthority(Exception failure) {
+        if (!(failure instanceof SSLException)) {
+            return false;
+        }
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertPathValidatorException invalid) {
                 return invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR

@@ -64,19 +64,15 @@ public record V2Response(int status, long storeIndex, String body) {
                     code, error.string("message"), error.string("cause"), error.number("index"), hint);
         }
         return error.string("message").isEmpty()
-                ? unexpectedStatus()
+                ? new V2CallException(Kind.REFUSED, "unexpected status code " + status, "")
                 : new V2CallException(Kind.REFUSED, error.string("message"), hint);
     }
 
-    private V2CallException unexpectedStatus() {
-        return V2CallException.refused("unexpected status code " + status);
-    }
-
-    static V2CallException invalid(String details) {
+    static V2CallException invalid(String hint) {
         return new V2CallException(
                 Kind.REFUSED,
                 "client: response is invalid json. The endpoint is probably not valid etcd cluster endpoint.",
-                details);
+                hint);
     }
 
     /**

@@ -1,10 +1,10 @@
 package dev.pharos.cli.pharos.services;
 
 import dev.pharos.cli.frame.Command;
-import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.services.RegistryReader.FollowerSummary;
+import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
@@ -14,18 +14,19 @@ import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.MalformedValueException;
 import dev.pharos.formats.registry.ServiceInstance;
-import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code drain}, {@code offline} and {@code weight}: override the status or the weight that an instance reports. Each
- * command changes only its own part of the override, but {@code --for} applies to the whole override.
+ * {@code drain}, {@code offline}, {@code weight} and {@code reset}: override the status or the weight that an instance
+ * reports. Each of the first three changes only its own part of the override, but {@code --for} applies to all of it.
  */
-public final class AdjustInstanceCommand implements Command {
+final class InstanceCommands {
+    private static final long POLL_MILLIS = 100;
     private static final Optional<InstanceStatus> DRAINING = Optional.of(InstanceStatus.DRAINING);
     private static final int MAX_EARLIER_OVERRIDES = 100;
     private static final Flag FOR =
@@ -36,58 +37,40 @@ public final class AdjustInstanceCommand implements Command {
     private static final Flag WAIT = Flag.duration(
             "wait", "0s", "wait at most this long until all programs that follow the service have noticed");
 
-    private final CommandSyntax syntax;
-    private final Optional<InstanceStatus> status;
+    static final Command DRAIN = Command.of(
+            "drain",
+            "SERVICE ID",
+            "Stops new calls to an instance; calls in progress finish",
+            command -> adjust(command, DRAINING),
+            AHEAD,
+            FOR,
+            REASON,
+            WAIT);
 
-    private AdjustInstanceCommand(CommandSyntax syntax, Optional<InstanceStatus> status) {
-        this.syntax = syntax;
-        this.status = status;
-    }
+    static final Command OFFLINE = Command.of(
+            "offline",
+            "SERVICE ID",
+            "Takes an instance out of service for maintenance",
+            command -> adjust(command, Optional.of(InstanceStatus.MAINTENANCE)),
+            AHEAD,
+            FOR,
+            REASON);
 
-    public static AdjustInstanceCommand drain() {
-        return new AdjustInstanceCommand(
-                new CommandSyntax(
-                        "drain",
-                        "SERVICE ID",
-                        "Stops new calls to an instance; calls in progress finish",
-                        AHEAD,
-                        FOR,
-                        REASON,
-                        WAIT),
-                Optional.of(InstanceStatus.DRAINING));
-    }
+    static final Command WEIGHT = Command.of(
+            "weight",
+            "SERVICE ID NUMBER",
+            "Sets the share of calls of an instance; the default is 100",
+            command -> adjust(command, Optional.empty()),
+            AHEAD,
+            FOR,
+            REASON);
 
-    public static AdjustInstanceCommand offline() {
-        return new AdjustInstanceCommand(
-                new CommandSyntax(
-                        "offline",
-                        "SERVICE ID",
-                        "Takes an instance out of service for maintenance",
-                        AHEAD,
-                        FOR,
-                        REASON),
-                Optional.of(InstanceStatus.MAINTENANCE));
-    }
+    static final Command RESET = Command.of(
+            "reset", "SERVICE ID", "Undoes drain, offline and weight for an instance", InstanceCommands::reset);
 
-    public static AdjustInstanceCommand weight() {
-        return new AdjustInstanceCommand(
-                new CommandSyntax(
-                        "weight",
-                        "SERVICE ID NUMBER",
-                        "Sets the share of calls of an instance; the default is 100",
-                        AHEAD,
-                        FOR,
-                        REASON),
-                Optional.empty());
-    }
+    private InstanceCommands() {}
 
-    @Override
-    public CommandSyntax syntax() {
-        return syntax;
-    }
-
-    @Override
-    public void run(RunningCommand command) throws InterruptedException {
+    private static void adjust(RunningCommand command, Optional<InstanceStatus> status) throws InterruptedException {
         int count = status.isPresent() ? 2 : 3;
         List<String> positional = ServicesContext.positional(command, count, count);
         Optional<Integer> weight = status.isPresent() ? Optional.empty() : Optional.of(parseWeight(positional.get(2)));
@@ -109,13 +92,12 @@ public final class AdjustInstanceCommand implements Command {
                     && drained.filter(record -> hasPermanently(record, override))
                             .isPresent();
             long revision = isRepeat ? 0 : write(context, service, id, override, time);
-            InstanceStatusPrinter.print(context, service, id);
+            print(context, service, id);
             Duration wait = status.equals(DRAINING) ? command.arguments().duration(WAIT.name()) : Duration.ZERO;
-            if (!wait.isZero()
-                    && before.filter(AdjustInstanceCommand::drainsItself).isEmpty()) {
+            if (!wait.isZero() && before.filter(InstanceCommands::drainsItself).isEmpty()) {
                 long start =
                         drained.map(record -> startOfDrain(context, record)).orElse(revision);
-                FollowerSyncWait.await(context, service, start, wait);
+                awaitFollowers(context, service, start, wait);
             }
         }
     }
@@ -178,33 +160,53 @@ public final class AdjustInstanceCommand implements Command {
         return time.isZero() ? Optional.empty() : Optional.of(Duration.ofSeconds(time.toSeconds()));
     }
 
-    /** Waits until all programs that follow a service have noticed a change. */
-    private static final class FollowerSyncWait {
-        private static final long POLL_MILLIS = 100;
-
-        /**
-         * Waits until all followers have acknowledged the revision. Without any known follower, waits for the whole
-         * time, because some programs may follow the service without acknowledgements.
-         *
-         * @throws ExitException if a follower hasn't acknowledged it in time
-         */
-        static void await(ServicesContext context, String service, long revision, Duration timeout)
-                throws InterruptedException {
-            long start = System.nanoTime();
-            FollowerSummary summary = context.registry().followers(service);
-            while (summary.count() == 0 || summary.minRevision() < revision) {
-                if (System.nanoTime() - start >= timeout.toNanos()) {
-                    if (summary.count() == 0) {
-                        return;
-                    }
-                    throw new ExitException(
-                            ExitCode.ERROR,
-                            ByteText.ofUnicode("the change is made, but not all of the " + summary.count()
-                                    + " programs that follow " + service + " have noticed it"));
+    /**
+     * Waits until all followers have acknowledged the revision. Without any known follower, waits for the whole
+     * time, because some programs may follow the service without acknowledgements.
+     *
+     * @throws ExitException if a follower hasn't acknowledged it in time
+     */
+    private static void awaitFollowers(ServicesContext context, String service, long revision, Duration timeout)
+            throws InterruptedException {
+        long start = System.nanoTime();
+        FollowerSummary summary = context.registry().followers(service);
+        while (summary.count() == 0 || summary.minRevision() < revision) {
+            if (System.nanoTime() - start >= timeout.toNanos()) {
+                if (summary.count() == 0) {
+                    return;
                 }
-                Thread.sleep(POLL_MILLIS);
-                summary = context.registry().followers(service);
+                throw ExitException.error(ByteText.ofUnicode("the change is made, but not all of the " + summary.count()
+                        + " programs that follow " + service + " have noticed it"));
             }
+            Thread.sleep(POLL_MILLIS);
+            summary = context.registry().followers(service);
+        }
+    }
+
+    /** {@code reset}: removes the override of an instance. */
+    private static void reset(RunningCommand command) {
+        List<String> positional = ServicesContext.positional(command, 2, 2);
+        String service = positional.get(0);
+        String id = positional.get(1);
+        try (ServicesContext context = ServicesContext.open(command)) {
+            context.requireNames(service, id);
+            if (!context.admin().clearOverride(service, id)) {
+                // Fails if there is no such instance either, which is probably a typing error.
+                context.instance(service, id);
+            }
+            print(context, service, id);
+        }
+    }
+
+    /** Prints an instance after a change, unless nothing is left of it. Warns if no instance is available any more. */
+    private static void print(ServicesContext context, String service, String id) {
+        Optional<ServiceRecord> record = context.registry().service(service);
+        record.flatMap(all -> Optional.ofNullable(all.recordsById().get(id)))
+                .ifPresent(one -> context.print(
+                        () -> new InstanceFormatter(Instant.now()).list(List.of(one)), () -> RegistryJson.of(one)));
+        if (record.filter(all -> !all.instances().isEmpty() && all.available() == 0)
+                .isPresent()) {
+            context.warn("no instance of " + service + " is available now");
         }
     }
 }

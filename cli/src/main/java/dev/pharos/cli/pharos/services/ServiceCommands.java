@@ -1,0 +1,208 @@
+package dev.pharos.cli.pharos.services;
+
+import com.google.gson.JsonObject;
+import dev.pharos.cli.frame.Command;
+import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.services.RegistryReader.FollowerSummary;
+import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
+import dev.pharos.formats.registry.FailoverPolicy;
+import dev.pharos.formats.registry.ServiceSettings;
+import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.text.AlignedColumns;
+import dev.pharos.runtime.text.ByteText;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The commands of {@code pharos services}. Those that list and show services and change their settings are here. */
+public final class ServiceCommands {
+    private ServiceCommands() {}
+
+    /** Returns all commands, in the order of the help page. */
+    public static List<Command> all() {
+        return List.of(
+                Command.of(
+                        "list",
+                        "[SERVICE]",
+                        "Lists services, or the instances of one",
+                        ServiceCommands::list,
+                        ServicesContext.SITE),
+                Command.of(
+                        "show",
+                        "SERVICE [ID]",
+                        "Shows the details of a service or of one instance",
+                        ServiceCommands::show,
+                        ServicesContext.SITE),
+                new WatchServicesCommand(),
+                new RegisterServiceCommand(),
+                InstanceCommands.DRAIN,
+                InstanceCommands.OFFLINE,
+                InstanceCommands.WEIGHT,
+                InstanceCommands.RESET,
+                Command.of(
+                        "settings",
+                        "SERVICE [NAME=VALUE ...]",
+                        "Shows or changes the settings of a service",
+                        ServiceCommands::settings),
+                new GrantServiceCommand());
+    }
+
+    /** {@code list}: prints all services, or the instances of one. */
+    private static void list(RunningCommand command) {
+        List<String> positional = ServicesContext.positional(command, 0, 1);
+        try (ServicesContext context = ServicesContext.openSite(command)) {
+            if (positional.isEmpty()) {
+                Collection<ServiceRecord> all = context.registry().services().values();
+                context.print(() -> table(all), () -> RegistryJson.list(all, RegistryJson::of));
+            } else {
+                ServiceRecord service = context.service(positional.get(0));
+                context.print(
+                        () -> new InstanceFormatter(Instant.now()).list(service.records()),
+                        () -> RegistryJson.list(service.records(), RegistryJson::of));
+                FollowerSummary summary = context.registry().followers(service.name());
+                if (summary.holdingCount() > 0) {
+                    context.warn(service.name() + ": " + summary.text());
+                }
+            }
+        }
+    }
+
+    /** {@code show}: prints the details of a service or of one instance. */
+    private static void show(RunningCommand command) {
+        List<String> positional = ServicesContext.positional(command, 1, 2);
+        try (ServicesContext context = ServicesContext.openSite(command)) {
+            RegistryReader registry = context.registry();
+            if (positional.size() == 2) {
+                InstanceRecord instance = context.instance(positional.get(0), positional.get(1));
+                context.print(() -> details(registry, instance), () -> json(registry, instance));
+            } else {
+                ServiceRecord service = context.service(positional.get(0));
+                context.print(() -> details(registry, service), () -> json(registry, service));
+            }
+        }
+    }
+
+    private static String details(RegistryReader registry, InstanceRecord instance) {
+        return new InstanceFormatter(Instant.now())
+                .details(instance, registry.lease(instance.lease()), registry.lease(instance.overrideLease()));
+    }
+
+    private static JsonObject json(RegistryReader registry, InstanceRecord instance) {
+        return RegistryJson.of(instance, registry.lease(instance.lease()), registry.lease(instance.overrideLease()));
+    }
+
+    private static String details(RegistryReader registry, ServiceRecord service) {
+        StringBuilder text = new StringBuilder(summary(service, registry.followers(service.name())));
+        service.records().forEach(instance -> text.append('\n').append(details(registry, instance)));
+        return text.toString();
+    }
+
+    private static JsonObject json(RegistryReader registry, ServiceRecord service) {
+        JsonObject object = RegistryJson.of(service);
+        FollowerSummary summary = registry.followers(service.name());
+        object.addProperty("followers", summary.count());
+        object.addProperty("followersHolding", summary.holdingCount());
+        object.add("known", RegistryJson.list(service.records(), instance -> json(registry, instance)));
+        return object;
+    }
+
+    /** {@code settings}: prints or changes the settings of a service. */
+    private static void settings(RunningCommand command) {
+        List<String> positional = ServicesContext.positional(command, 1, Integer.MAX_VALUE);
+        String service = positional.get(0);
+        Map<String, String> changes = parsePairs(positional.subList(1, positional.size()), "a setting");
+        requireValidGuard(changes);
+        changes.forEach((name, value) -> FailoverPolicy.findFlaw(name, value)
+                .filter(flaw -> !value.isEmpty())
+                .ifPresent(flaw -> {
+                    throw ExitException.badArguments(ByteText.ofUnicode(flaw));
+                }));
+        try (ServicesContext context = ServicesContext.open(command)) {
+            if (!changes.isEmpty()) {
+                context.admin().updateSettings(service, before -> merge(before, changes));
+            }
+            ServiceSettings settings = changes.isEmpty()
+                    ? context.service(service).settings()
+                    : context.registry()
+                            .service(service)
+                            .map(ServiceRecord::settings)
+                            .orElse(ServiceSettings.EMPTY);
+            context.print(
+                    () -> settings.values().isEmpty() ? "" : formatSettings(settings, "\n") + "\n",
+                    () -> RegistryJson.of(settings));
+        }
+    }
+
+    /** An empty value removes a setting. */
+    static ServiceSettings merge(ServiceSettings before, Map<String, String> changes) {
+        Map<String, String> values = new LinkedHashMap<>(before.values());
+        values.putAll(changes);
+        values.values().removeIf(String::isEmpty);
+        return new ServiceSettings(values);
+    }
+
+    /** Programs that follow the service would silently use the default instead of an invalid value. */
+    private static void requireValidGuard(Map<String, String> changes) {
+        String guard = changes.getOrDefault("guard", "");
+        if (!guard.isEmpty() && !guard.equals("off") && !guard.matches("0(\\.\\d+)?|1(\\.0+)?")) {
+            throw ExitException.badArguments("guard must be off or a share from 0 to 1, such as 0.3: " + guard);
+        }
+    }
+
+    /**
+     * Parses arguments of the form {@code name=value} and keeps their order.
+     *
+     * @param what describes an argument in errors, such as {@code "a port"}
+     * @throws ExitException if an argument lacks the name or the equals sign
+     */
+    static Map<String, String> parsePairs(List<String> arguments, String what) {
+        Map<String, String> pairs = new LinkedHashMap<>();
+        for (String argument : arguments) {
+            int equalsIndex = argument.indexOf('=');
+            if (equalsIndex <= 0) {
+                throw ExitException.badArguments(what + " must have the form NAME=VALUE: " + argument);
+            }
+            pairs.put(argument.substring(0, equalsIndex), argument.substring(equalsIndex + 1));
+        }
+        return pairs;
+    }
+
+    /** A table with one line for each service. */
+    private static String table(Collection<ServiceRecord> services) {
+        AlignedColumns table = AlignedColumns.withHead("SERVICE", "INSTANCES", "AVAILABLE", "STATES");
+        for (ServiceRecord service : services) {
+            table.row(
+                    service.name(),
+                    String.valueOf(service.instances().size()),
+                    String.valueOf(service.available()),
+                    states(service));
+        }
+        return table.toString();
+    }
+
+    private static String states(ServiceRecord service) {
+        return service.states().entrySet().stream()
+                .map(state -> state.getValue() + " " + state.getKey().text())
+                .collect(Collectors.joining(", "));
+    }
+
+    /** The details of one service, without its instances. */
+    private static String summary(ServiceRecord service, FollowerSummary summary) {
+        return service.name() + "\n"
+                + AlignedColumns.indented()
+                        .row("instances", String.valueOf(service.instances().size()))
+                        .row("available", String.valueOf(service.available()))
+                        .row("followers", summary.count() + (summary.holdingCount() == 0 ? "" : "; " + summary.text()))
+                        .row("settings", service.problem() + formatSettings(service.settings(), ", "));
+    }
+
+    /** The settings as {@code name=value}, the notation of the command {@code settings}. */
+    static String formatSettings(ServiceSettings settings, String separator) {
+        return settings.values().entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue())
+                .collect(Collectors.joining(separator));
+    }
+}
