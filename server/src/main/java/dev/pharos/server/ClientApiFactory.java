@@ -1,5 +1,7 @@
 package dev.pharos.server;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.kvstore.backup.AccountsHistory;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.operations.AutoMaintenance;
@@ -36,17 +38,16 @@ import dev.pharos.server.network.tls.MemberTls;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.ServerMetrics;
-import dev.pharos.server.observation.usage.TrafficMeter;
 import dev.pharos.server.process.GrpcServiceSet;
 import dev.pharos.server.process.GrpcServiceSet.ServiceContext;
-import dev.pharos.server.process.telemetry.SlowRequestLog;
+import dev.pharos.server.process.telemetry.OverloadLog;
 import dev.pharos.wire.internal.Tenant;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -60,10 +61,6 @@ record ClientApiFactory(
 
     private ServerOptions options() {
         return context.componentOptions().options();
-    }
-
-    TrafficMeter traffic() {
-        return context.traffic();
     }
 
     private MemberMemoryPlan memory() {
@@ -86,7 +83,7 @@ record ClientApiFactory(
                 .track(definitions.stream()
                         .map(ServerServiceDefinition::getServiceDescriptor)
                         .toList());
-        metrics.grpc().onSlowCall(options().diagnostics().slowRequestThreshold(), new SlowRequestLog(log));
+        metrics.grpc().onSlowCall(options().diagnostics().slowRequestThreshold(), OverloadLog.slowCalls(log));
         return new GrpcServerConfig(
                 definitions,
                 createInterceptors(definitions, watchHub),
@@ -153,9 +150,8 @@ record ClientApiFactory(
         AutoMaintenance maintenance = new AutoMaintenance(member, services.quota(), history, System.nanoTime());
         memory().measure(member);
         long millis = HeapBudget.REBALANCE_INTERVAL.toMillis();
-        Future<?> unused = context.pools()
-                .timer()
-                .scheduleWithFixedDelay(memory().budget()::rebalance, millis, millis, TimeUnit.MILLISECONDS);
+        ScheduledExecutorService timer = context.pools().timer();
+        detach(timer.scheduleWithFixedDelay(memory().budget()::rebalance, millis, millis, TimeUnit.MILLISECONDS));
         monitor.start(() -> {
             context.traffic().advance(System.nanoTime());
             context.quotas().recount();

@@ -1,5 +1,7 @@
 package dev.pharos.server;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.kvstore.activestore.ActiveStore;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreCallbacks;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreLocation;
@@ -91,16 +93,14 @@ import dev.pharos.server.process.telemetry.ApplyMetricsRecorder;
 import dev.pharos.server.process.telemetry.HealthMetricsRecorder;
 import dev.pharos.server.process.telemetry.MetricsBindings;
 import dev.pharos.server.process.telemetry.OperationMetricsRecorder;
-import dev.pharos.server.process.telemetry.OverdraftReporter;
+import dev.pharos.server.process.telemetry.OverloadLog;
 import dev.pharos.server.process.telemetry.PeerEventReporter;
-import dev.pharos.server.process.telemetry.RejectedConnectionLog;
 import dev.pharos.server.process.telemetry.SnapshotInstallLog;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -108,8 +108,18 @@ import java.util.function.Consumer;
 
 /**
  * One running member of a cluster: its storage, Raft node, gRPC services and HTTP endpoints. It serves from when {@link
- * #start} returns until {@link #close}. The constructor lists the steps of a start in order; {@link #close} undoes them
- * in reverse order.
+ * #start} returns until {@link #close}. This is the only place where the components are put together.
+ *
+ * <p>The constructor lists the steps of a start in order. It locks the data directory, opens the log and the store,
+ * starts the Raft node, and opens the peer ports, which joining the cluster needs. Clients are admitted only when the
+ * member has joined, and leases expire only from then on. Each step registers what it opens with a {@link
+ * ResourceCloser}, so a failed start and {@link #close} take the same path and undo the steps in reverse order.
+ *
+ * <p>One exception to that order lets calls in progress finish: the client ports stop accepting first, but their
+ * connections and event loops close only after the Raft node, which answers the pending proposals when it stops.
+ *
+ * <p>One thread starts the member, and any thread may close it. The components run on their own threads, and report a
+ * failure that they can't recover from to {@code onFailure}.
  */
 public final class KvServer implements AutoCloseable {
     private static final Duration DATA_DIR_LOCK_TIMEOUT = Duration.ofSeconds(10);
@@ -171,7 +181,7 @@ public final class KvServer implements AutoCloseable {
         this.onFailure = onFailure;
         this.resources = resources;
         this.metrics = new ServerMetrics(options.service().http().metrics());
-        this.peerLimits = componentOptions.memory().peerMessages(new RejectedConnectionLog(log, "members"));
+        this.peerLimits = componentOptions.memory().peerMessages(OverloadLog.refusedConnections(log, "members"));
         this.connectionLimits = new ConnectionLimits(componentOptions, metrics.connections(), log);
 
         DataDir dataDir =
@@ -236,8 +246,8 @@ public final class KvServer implements AutoCloseable {
     /** Only now: after a restart of all members, the time of their start must not count against the leases. */
     private void startLeaseExpiry(LeadershipListener leadership) {
         leadership.servingStarted();
-        Future<?> unused = LeaseReaper.start(
-                store.replicatedState().leases(), member.ownWrites(), pools.leases(), System::nanoTime);
+        detach(LeaseReaper.start(
+                store.replicatedState().leases(), member.ownWrites(), pools.leases(), System::nanoTime));
     }
 
     private void followAuthentication() {
@@ -277,14 +287,11 @@ public final class KvServer implements AutoCloseable {
     }
 
     private WaitingCalls startWaitingCalls() {
-        return new WaitingCalls(resources.register(startWatchHub()), pools.timer());
-    }
-
-    private WatchHub startWatchHub() {
-        return WatchHub.start(
-                store.history(),
-                componentOptions.watches(),
-                WatchHubContext.of(MetricsBindings.watchListener(metrics), onFailure, () -> eventLoops.awaitTasks()));
+        // The event loops start later, so a method reference would not do.
+        WatchHubContext context =
+                WatchHubContext.of(MetricsBindings.watchListener(metrics), onFailure, () -> eventLoops.awaitTasks());
+        WatchHub hub = resources.register(WatchHub.start(store.history(), componentOptions.watches(), context));
+        return new WaitingCalls(hub, pools.timer());
     }
 
     private PeerNetwork startPeerNetwork(LogIdentity identity) {
@@ -313,8 +320,7 @@ public final class KvServer implements AutoCloseable {
     /** Any thread. Reports the removal a second later, so that the answer to the removal request still leaves. */
     private void onMemberRemoved() {
         if (removalReported.compareAndSet(false, true)) {
-            Future<?> unused =
-                    pools.timer().schedule(() -> onFailure.accept(new MemberRemovedException()), 1, TimeUnit.SECONDS);
+            detach(pools.timer().schedule(() -> onFailure.accept(new MemberRemovedException()), 1, TimeUnit.SECONDS));
         }
     }
 
@@ -405,7 +411,7 @@ public final class KvServer implements AutoCloseable {
                 membership,
                 peerClient,
                 authenticator,
-                componentOptions.memory().calls(new OverdraftReporter(log, metrics.security().shareRefusals)),
+                componentOptions.memory().calls(OverloadLog.overdrafts(log, metrics.security().shareRefusals)),
                 observers.quotas(),
                 new TrafficMeter(System.nanoTime(), metrics.security().refusals::increment));
         GrpcServiceSet services =
@@ -466,12 +472,12 @@ public final class KvServer implements AutoCloseable {
             MemberHealthAdapter health,
             ResourceCloser clientResources) {
         MetricsBindings.bind(metrics, member, componentOptions);
-        observers.registry().start(member, apis.traffic());
+        observers.registry().start(member, apis.context().traffic());
         GrpcServiceSet services = apis.services();
         V2Api v2 = resources.register(apis.createV2(network, peerStatistics));
         GrpcServerConfig grpc = apis.createGrpc(
                 observers.waiting().hub(), console, diagnostics.monitor().timeline(), accounts, log);
-        InProcessGrpcServer inProcessServer = clientResources.register(InProcessGrpcServer.open(grpc));
+        InProcessGrpcServer inProcessServer = clientResources.register(new InProcessGrpcServer(grpc));
         Monitoring monitoring =
                 new Monitoring(health, new HealthMetricsRecorder(metrics.health()), metrics::write, pools.readers());
         ResponseMemoryLimiter jsonMemory =
@@ -479,10 +485,10 @@ public final class KvServer implements AutoCloseable {
         HttpServices http = new HttpServices(monitoring, jsonMemory, authenticator::namesUser, v2, console);
         MultiplexService multiplexer =
                 new MultiplexService(grpc, componentOptions.memory().multiplexedCalls());
-        ClientEndpoints endpoints = clientEndpoints.open(multiplexer.allServices(), inProcessServer, http);
-        clientResources.register(endpoints::close);
+        clientEndpoints.open(multiplexer.allServices(), inProcessServer, http);
+        clientResources.register(clientEndpoints::close);
         componentOptions.memory().budget().parts().forEach(metrics.serverInfo()::memoryPart);
-        resources.register(() -> endpoints.drain(() -> {
+        resources.register(() -> clientEndpoints.drain(() -> {
             multiplexer.stop();
             services.endStreams();
             v2.endWatches();

@@ -7,16 +7,15 @@ import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.server.config.MemberUrls;
 import dev.pharos.server.config.SecuritySetupException;
 import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.ServerOptions.ServiceOptions.SocketOptions;
 import dev.pharos.server.network.AddressCheck;
 import dev.pharos.server.network.ListenAddress;
 import dev.pharos.server.network.ListenException;
 import dev.pharos.server.network.ListeningProcess;
 import dev.pharos.server.observation.log.ServerLog;
-import dev.pharos.server.process.ClientEndpoints;
 import dev.pharos.server.process.ListenUrls;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,9 +44,7 @@ record PreflightCheck(ServerOptions options, ServerLog log) {
         boolean isLogged = false;
         while (true) {
             try {
-                AddressCheck.check(
-                        listenAddresses(),
-                        ClientEndpoints.socketReuse(options.service().sockets()));
+                AddressCheck.check(listenAddresses(), options.service().sockets());
                 return;
             } catch (ListenException failure) {
                 if (failure.takenPort().isEmpty() || System.nanoTime() - startNanos >= timeoutNanos) {
@@ -108,7 +105,7 @@ record PreflightCheck(ServerOptions options, ServerLog log) {
                     IntStream.of(ports)
                             .mapToObj(port -> ListenAddress.tcp("localhost", port))
                             .toList(),
-                    Set.of());
+                    SocketOptions.NO_REUSE);
             return true;
         } catch (ListenException inUse) {
             return false;

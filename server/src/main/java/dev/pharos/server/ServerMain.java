@@ -29,8 +29,8 @@ public final class ServerMain {
         shortenNameCache();
         Map<String, String> environment = System.getenv();
         // Help, version and configuration errors go to the terminal; everything else goes to the log.
-        Console console = new Console(System.out, System.err);
-        ConfigReader.read(List.of(arguments), environment).accept(new ConfigResultHandler(environment, console));
+        ConfigReader.read(List.of(arguments), environment)
+                .accept(new ConfigResultHandler(environment, System.out, System.err));
     }
 
     /**
@@ -42,19 +42,10 @@ public final class ServerMain {
         Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
     }
 
-    /** Writes to the terminal and ends the process. */
-    private record Console(PrintStream out, PrintStream err) {
-        void exit(int code) {
-            out.flush();
-            err.flush();
-            Runtime.getRuntime().halt(code);
-        }
-    }
-
-    private record ConfigResultHandler(Map<String, String> environment, Console console)
-            implements ConfigResult.Handler<Void> {
+    private record ConfigResultHandler(Map<String, String> environment, PrintStream out, PrintStream err)
+            implements ConfigResult.Handler {
         @Override
-        public Void options(Options result) {
+        public void options(Options result) {
             ServerLog log = ServerLog.open(result.options().diagnostics().log());
             JulBridge.install(log);
             log.info("starting Pharos")
@@ -65,43 +56,43 @@ public final class ServerMain {
             new ServerProcess(result.options(), environment, log).run(() -> {
                 if (System.getProperty("pharos.terminals", "").contains(STANDARD_ERROR)) {
                     boolean unused = log.flush(Duration.ofSeconds(1));
-                    console.err().print(StartupLog.forTerminal(result.options()));
+                    err.print(StartupLog.forTerminal(result.options()));
                 }
             });
-            return null;
         }
 
         @Override
-        public Void help(ShowHelp help) {
-            console.err().print(help.stderr());
-            console.out().print(help.stdout());
-            console.exit(0);
-            return null;
+        public void help(ShowHelp help) {
+            err.print(help.stderr());
+            out.print(help.stdout());
+            exit(0);
         }
 
         @Override
-        public Void version(ShowVersion version) {
+        public void version(ShowVersion version) {
             BuildInfo build = BuildInfo.current();
             String machine = System.getProperty("os.arch", "").replace("aarch64", "arm64");
-            console.out().println("etcd Version: " + EtcdVersions.SERVER);
-            console.out().println("Git SHA: " + (build.commit().isEmpty() ? "Not provided" : build.commit()));
-            console.out().println("Go Version: none (Java " + Runtime.version().feature() + ")");
-            console.out()
-                    .println("Go OS/Arch: " + System.getProperty("os.name", "").toLowerCase(Locale.ROOT) + "/"
-                            + machine);
-            console.out().println(build.line());
-            console.exit(0);
-            return null;
+            out.println("etcd Version: " + EtcdVersions.SERVER);
+            out.println("Git SHA: " + (build.commit().isEmpty() ? "Not provided" : build.commit()));
+            out.println("Go Version: none (Java " + Runtime.version().feature() + ")");
+            out.println("Go OS/Arch: " + System.getProperty("os.name", "").toLowerCase(Locale.ROOT) + "/" + machine);
+            out.println(build.line());
+            exit(0);
         }
 
         @Override
-        public Void failure(Failure failure) {
-            console.err().print(failure.stderr());
+        public void failure(Failure failure) {
+            err.print(failure.stderr());
             ServerLog log = ServerLog.open(LogOptions.defaults());
             failure.notices().forEach(logEntry -> log.write(logEntry.level(), logEntry.message(), logEntry.fields()));
             log.close();
-            console.exit(failure.exitCode());
-            return null;
+            exit(failure.exitCode());
+        }
+
+        private void exit(int code) {
+            out.flush();
+            err.flush();
+            Runtime.getRuntime().halt(code);
         }
     }
 }

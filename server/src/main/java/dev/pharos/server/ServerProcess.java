@@ -32,7 +32,7 @@ final class ServerProcess {
             rejectUnsupportedOptions();
             activateFailpoints();
             new PreflightCheck(options, log).run();
-            ServiceNotifier notifier = ServiceNotifier.from(environment, log);
+            ServiceNotifier notifier = new ServiceNotifier(environment, log);
             KvServer server = KvServer.start(options, log, this::onFailure);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(server, notifier), "shutdown"));
             notifier.ready();

@@ -1,8 +1,5 @@
 /**
- * The server program and the composition of a member. {@link KvServer} is the one place where the components are put
- * together, {@link ServerMain} is the command-line program around it.
- *
- * <p>Threads: the thread that starts or stops the server; the components have their own threads.
+ * The server program: {@link KvServer} assembles a member, and {@link ServerMain} is the command line around it.
  */
 @NullMarked
 package dev.pharos.server;

@@ -5,24 +5,15 @@ import dev.pharos.server.observation.log.LogEntry.LogField;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Determines the URLs that a member advertises, and the default for {@code --initial-cluster}, as etcd does. A member
  * that listens on all interfaces and has no explicit advertised URLs advertises the machine's default address. Without
  * {@code --initial-cluster} and discovery, the cluster consists of this member alone.
  */
-final class AdvertisedAddresses {
+record AdvertisedAddresses(OptionValues values, Supplier<Optional<String>> machineAddress, EarlyLog log) {
     private static final String ALL_INTERFACES = "0.0.0.0";
-
-    private final OptionValues values;
-    private final Supplier<Optional<String>> machineAddress;
-    private final EarlyLog log;
-
-    AdvertisedAddresses(OptionValues values, Supplier<Optional<String>> machineAddress, EarlyLog log) {
-        this.values = values;
-        this.machineAddress = machineAddress;
-        this.log = log;
-    }
 
     MemberUrls urls() {
         return new MemberUrls(
@@ -54,10 +45,8 @@ final class AdvertisedAddresses {
         if (values.isSet("initial-cluster")) {
             return values.text("initial-cluster");
         }
-        boolean isDiscovered = !values.text("discovery").isEmpty()
-                || !values.text("discovery-srv").isEmpty()
-                || !values.text("discovery-srv-name").isEmpty()
-                || !values.text("discovery-endpoints").isEmpty();
+        boolean isDiscovered = Stream.of("discovery", "discovery-srv", "discovery-srv-name", "discovery-endpoints")
+                .anyMatch(values::hasText);
         if (isDiscovered) {
             return "";
         }

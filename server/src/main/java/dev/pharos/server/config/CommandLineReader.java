@@ -11,12 +11,6 @@ final class CommandLineReader {
     private int next;
     private String hint = "";
 
-    /** Whether the arguments were read, or ask for the help text. */
-    enum ReadResult {
-        READ,
-        HELP
-    }
-
     CommandLineReader(FlagTable table, List<String> arguments, OptionValues values) {
         this.table = table;
         this.arguments = arguments;
@@ -24,29 +18,29 @@ final class CommandLineReader {
     }
 
     /**
-     * Reads up to the first argument that is not a flag.
+     * Reads up to the first argument that is not a flag. Returns false if a flag asks for the help text instead.
      *
      * @throws InvalidOptionException if a flag is unknown or its value is invalid
      */
-    ReadResult read() {
+    boolean read() {
         while (next < arguments.size()) {
             String argument = arguments.get(next);
             if (argument.length() < 2 || argument.charAt(0) != '-') {
-                return ReadResult.READ;
+                return true;
             }
             next++;
             if (argument.equals("--")) {
-                return ReadResult.READ;
+                return true;
             }
             String body = argument.substring(argument.startsWith("--") ? 2 : 1);
             if (body.isEmpty() || body.startsWith("-") || body.startsWith("=")) {
                 throw new InvalidOptionException("bad flag syntax: " + argument);
             }
-            if (readFlag(body) == ReadResult.HELP) {
-                return ReadResult.HELP;
+            if (!readFlag(body)) {
+                return false;
             }
         }
-        return ReadResult.READ;
+        return true;
     }
 
     /** The arguments after the last flag. */
@@ -62,29 +56,29 @@ final class CommandLineReader {
         return hint;
     }
 
-    private ReadResult readFlag(String body) {
+    private boolean readFlag(String body) {
         int equals = body.indexOf('=');
         String name = equals < 0 ? body : body.substring(0, equals);
         FlagType flagType = table.type(name).orElse(null);
         if (flagType == null) {
             if (name.equals("h") || name.equals("help")) {
-                return ReadResult.HELP;
+                return false;
             }
             throw new InvalidOptionException("flag provided but not defined: -" + name);
         }
         if (equals >= 0) {
-            give(name, flagType, body.substring(equals + 1));
+            set(name, flagType, body.substring(equals + 1));
         } else if (flagType.isBoolean()) {
-            give(name, flagType, "true");
+            set(name, flagType, "true");
         } else if (next < arguments.size()) {
-            give(name, flagType, arguments.get(next++));
+            set(name, flagType, arguments.get(next++));
         } else {
             throw new InvalidOptionException("flag needs an argument: -" + name);
         }
-        return ReadResult.READ;
+        return true;
     }
 
-    private void give(String name, FlagType flagType, String value) {
+    private void set(String name, FlagType flagType, String value) {
         try {
             values.set(name, value);
         } catch (InvalidOptionException e) {

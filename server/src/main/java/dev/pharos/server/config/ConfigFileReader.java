@@ -7,10 +7,10 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
@@ -27,27 +27,19 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
  * Reads options from a YAML or JSON file. Unknown keys are ignored, {@code null} keeps the default, and a value whose
  * type doesn't match its flag is an error.
  */
-final class ConfigFileReader {
-    private final FlagTable table;
-    private final OptionValues values;
-
-    ConfigFileReader(FlagTable table, OptionValues values) {
-        this.table = table;
-        this.values = values;
-    }
-
+record ConfigFileReader(FlagTable table, OptionValues values) {
     /**
      * Sets every option that the file contains.
      *
      * @throws InvalidOptionException if the file can't be read or a value is invalid
      */
     void read(Path path) {
-        Optional<Node> root = compose(content(path));
-        if (root.isEmpty() || YamlValueReader.isNull(root.get())) {
+        Node root = compose(content(path)).orElse(null);
+        if (root == null || YamlValueReader.isNull(root)) {
             return;
         }
-        if (!(root.get() instanceof MappingNode mapping)) {
-            throw YamlValueReader.mismatch(YamlValueReader.describe(root.get()), "", "embed.configYAML");
+        if (!(root instanceof MappingNode mapping)) {
+            throw YamlValueReader.mismatch(YamlValueReader.describe(root), "", "embed.configYAML");
         }
         for (Flag flag : table.current().values()) {
             if (!flag.fileKey().isEmpty()) {
@@ -55,8 +47,7 @@ final class ConfigFileReader {
             }
         }
         for (DeprecatedFlag flag : table.deprecated().values()) {
-            if (flag.flagType() != FlagType.IGNORED
-                    && flag.replacement().noEffectReason().isEmpty()) {
+            if (flag.flagType() != FlagType.IGNORED && flag.noEffectReason().isEmpty()) {
                 readKey(mapping, flag.name(), flag.name(), flag.flagType());
             }
         }
@@ -103,7 +94,7 @@ final class ConfigFileReader {
                 return;
             }
             if (i == parts.length - 1) {
-                give(flag, flagType, YamlValueReader.read(value, path, flagType));
+                set(flag, flagType, YamlValueReader.read(value, path, flagType));
             } else if (value instanceof MappingNode nested) {
                 mapping = nested;
             } else {
@@ -127,9 +118,9 @@ final class ConfigFileReader {
         return found;
     }
 
-    private void give(String flag, FlagType flagType, String value) {
+    private void set(String flag, FlagType flagType, String value) {
         if (flagType == FlagType.URLS) {
-            giveUrls(flag, value);
+            setUrls(flag, value);
         } else if (flagType == FlagType.ORIGINS || flagType == FlagType.GATES) {
             values.set(flag, value);
         } else if (!value.isEmpty() || !flagType.fileType().equals("string")) {
@@ -137,7 +128,7 @@ final class ConfigFileReader {
         }
     }
 
-    private void giveUrls(String flag, String value) {
+    private void setUrls(String flag, String value) {
         if (value.isEmpty()) {
             return;
         }
@@ -147,15 +138,6 @@ final class ConfigFileReader {
             String text = "unexpected error setting up " + flag + ": " + e.text() + "\n";
             throw new ConfigExitException(new ConfigResult.Failure(1, text, List.of()));
         }
-    }
-
-    /** The items of a list, as the texts that {@link YamlValueReader} uses in values and error messages. */
-    static List<String> items(SequenceNode sequence, String path) {
-        List<String> items = new ArrayList<>();
-        for (Node item : sequence.getValue()) {
-            items.add(YamlValueReader.read(item, path, FlagType.TEXT));
-        }
-        return items;
     }
 
     /**
@@ -177,7 +159,9 @@ final class ConfigFileReader {
         static String read(Node node, String path, FlagType flagType) {
             if (flagType == FlagType.LIST) {
                 if (node instanceof SequenceNode sequence) {
-                    return String.join(",", ConfigFileReader.items(sequence, path));
+                    return sequence.getValue().stream()
+                            .map(item -> read(item, path, FlagType.TEXT))
+                            .collect(Collectors.joining(","));
                 }
                 throw mismatch(describe(node), path, flagType.fileType());
             }

@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +18,15 @@ import java.util.function.Supplier;
 
 /**
  * Reads a server's configuration from arguments, environment variables and a configuration file. Returns the options or
- * the reason to exit, and neither prints nor logs anything.
+ * the reason to exit, and neither prints nor logs anything. It runs on the thread that starts the server, and the
+ * result is immutable.
+ *
+ * <pre>
+ *  arguments ---> CommandLineReader --+
+ *  variables ---> EnvironmentReader --+--> OptionValues (text per flag) --> OptionValidator --> ServerOptionsFactory
+ *  YAML file ---> ConfigFileReader ---+         FlagTable lists the flags                             |
+ *                                                                                              ServerOptions
+ * </pre>
  */
 public final class ConfigReader {
     private static final Set<String> SUPPORTED_PLATFORMS = Set.of("amd64", "arm64", "ppc64le", "s390x");
@@ -64,7 +71,7 @@ public final class ConfigReader {
         OptionValues onCommandLine = new OptionValues(table);
         CommandLineReader commandLine = new CommandLineReader(table, arguments, onCommandLine);
         try {
-            if (commandLine.read() == CommandLineReader.ReadResult.HELP) {
+            if (!commandLine.read()) {
                 return new ConfigResult.ShowHelp(HelpText.USAGE, HelpText.flags(table));
             }
         } catch (InvalidOptionException e) {
@@ -151,7 +158,6 @@ public final class ConfigReader {
                 }
             } catch (IOException e) {
                 // Only Linux has this file.
-                return Optional.empty();
             }
             return Optional.empty();
         }
@@ -161,16 +167,14 @@ public final class ConfigReader {
             if (network == null) {
                 return Optional.empty();
             }
-            for (InetAddress address : Collections.list(network.getInetAddresses())) {
-                if (address instanceof Inet4Address) {
-                    return Optional.of(address.getHostAddress());
-                }
-            }
-            return Optional.empty();
+            return network.inetAddresses()
+                    .filter(Inet4Address.class::isInstance)
+                    .map(InetAddress::getHostAddress)
+                    .findFirst();
         }
     }
 
-    /** Ends the parsing of options with a result other than a server to start: help, the version or an error. */
+    /** Ends the parsing of options with a failure that is already described. */
     static final class ConfigExitException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -217,16 +221,11 @@ public final class ConfigReader {
             for (FlagGroup group : table.groups()) {
                 out.append('\n').append(group.title()).append(":\n");
                 for (Flag flag : group.flags()) {
-                    out.append("  --")
-                            .append(flag.name())
-                            .append(" '")
-                            .append(flag.defaultValue())
-                            .append("'\n");
-                    out.append("    ").append(flag.description());
-                    out.append(
-                            flag.noEffectReason().isEmpty()
-                                    ? "\n"
-                                    : " No effect in Pharos: " + flag.noEffectReason() + ".\n");
+                    String note = flag.noEffectReason().isEmpty()
+                            ? ""
+                            : " No effect in Pharos: " + flag.noEffectReason() + ".";
+                    out.append("  --%s '%s'\n    %s%s\n"
+                            .formatted(flag.name(), flag.defaultValue(), flag.description(), note));
                 }
             }
             return out.toString();
@@ -237,27 +236,16 @@ public final class ConfigReader {
      * Maps deprecated flags to their replacements, and logs a warning for each flag that is deprecated or has no
      * effect.
      */
-    private static final class DeprecatedFlagResolver {
+    private record DeprecatedFlagResolver(FlagTable table, OptionValues values, EarlyLog log) {
         private static final String GATES = "feature-gates";
-
-        private final FlagTable table;
-        private final OptionValues values;
-        private final EarlyLog log;
-
-        DeprecatedFlagResolver(FlagTable table, OptionValues values, EarlyLog log) {
-            this.table = table;
-            this.values = values;
-            this.log = log;
-        }
 
         void resolve() {
             for (String name : List.copyOf(values.explicitValues().keySet())) {
                 DeprecatedFlag deprecated = table.deprecated().get(name);
-                Flag flag = table.current().get(name);
                 if (deprecated != null) {
                     replace(deprecated);
-                } else if (flag != null && !flag.noEffectReason().isEmpty()) {
-                    warnWithoutEffect(name, flag.noEffectReason());
+                } else {
+                    warnIfWithoutEffect(name);
                 }
             }
             resolveDebug();
@@ -265,19 +253,18 @@ public final class ConfigReader {
         }
 
         private void replace(DeprecatedFlag deprecated) {
-            DeprecatedFlag.Replacement replacement = deprecated.replacement();
             String value = values.text(deprecated.name());
-            if (!replacement.noEffectReason().isEmpty()) {
-                warnWithoutEffect(deprecated.name(), replacement.noEffectReason());
-            } else if (!replacement.gate().isEmpty()) {
-                warnDeprecated(deprecated.name(), "--" + GATES + "=" + replacement.gate() + "=" + value);
+            if (!deprecated.noEffectReason().isEmpty()) {
+                warnWithoutEffect(deprecated.name(), deprecated.noEffectReason());
+            } else if (!deprecated.gate().isEmpty()) {
+                warnDeprecated(deprecated.name(), "--" + GATES + "=" + deprecated.gate() + "=" + value);
                 // Later values win, so an explicit --feature-gates overrides the deprecated flag.
                 String explicitGates = values.text(GATES);
                 values.setUnchecked(
-                        GATES, replacement.gate() + "=" + value + (explicitGates.isEmpty() ? "" : "," + explicitGates));
+                        GATES, deprecated.gate() + "=" + value + (explicitGates.isEmpty() ? "" : "," + explicitGates));
             } else {
-                warnDeprecated(deprecated.name(), "--" + replacement.flag());
-                replaceFlag(deprecated, replacement.flag(), value);
+                warnDeprecated(deprecated.name(), "--" + deprecated.successor());
+                replaceFlag(deprecated, deprecated.successor(), value);
             }
         }
 
@@ -289,9 +276,13 @@ public final class ConfigReader {
                 return;
             }
             values.setUnchecked(replacement, value);
-            Flag flag = table.current().get(replacement);
+            warnIfWithoutEffect(replacement);
+        }
+
+        private void warnIfWithoutEffect(String name) {
+            Flag flag = table.current().get(name);
             if (flag != null && !flag.noEffectReason().isEmpty()) {
-                warnWithoutEffect(replacement, flag.noEffectReason());
+                warnWithoutEffect(name, flag.noEffectReason());
             }
         }
 

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The result of reading the configuration: what the program does next. */
 public sealed interface ConfigResult {
-    <R> R accept(Handler<R> handler);
+    void accept(Handler handler);
 
     /** Log the notices, then start a server. */
     record Options(ServerOptions options, List<EarlyLogEntry> notices) implements ConfigResult {
@@ -13,24 +13,24 @@ public sealed interface ConfigResult {
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.options(this);
+        public void accept(Handler handler) {
+            handler.options(this);
         }
     }
 
     /** Print both texts and exit with 0. */
     record ShowHelp(String stderr, String stdout) implements ConfigResult {
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.help(this);
+        public void accept(Handler handler) {
+            handler.help(this);
         }
     }
 
     /** Print the version and exit with 0. */
     record ShowVersion() implements ConfigResult {
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.version(this);
+        public void accept(Handler handler) {
+            handler.version(this);
         }
     }
 
@@ -47,19 +47,19 @@ public sealed interface ConfigResult {
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.failure(this);
+        public void accept(Handler handler) {
+            handler.failure(this);
         }
     }
 
     /** One method per result. */
-    interface Handler<R> {
-        R options(Options options);
+    interface Handler {
+        void options(Options options);
 
-        R help(ShowHelp help);
+        void help(ShowHelp help);
 
-        R version(ShowVersion version);
+        void version(ShowVersion version);
 
-        R failure(Failure failure);
+        void failure(Failure failure);
     }
 }

@@ -1,34 +1,28 @@
 package dev.pharos.server.config;
 
+import com.google.common.collect.Iterables;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A flag of an older etcd release.
  *
  * @param flagType the syntax of its value, on the command line and in a file
- * @param replacement the flag or feature gate that replaces it
+ * @param successor the flag that replaces it; exactly one of this and the next two is not empty
+ * @param gate the feature gate that replaces it
+ * @param noEffectReason why nothing replaces it
  */
-record DeprecatedFlag(String name, FlagType flagType, Replacement replacement) {
-    /** What replaces a flag. Exactly one of the three fields is not empty. */
-    record Replacement(String flag, String gate, String noEffectReason) {
-        static Replacement flag(String name) {
-            return new Replacement(name, "", "");
-        }
+record DeprecatedFlag(String name, FlagType flagType, String successor, String gate, String noEffectReason) {
 
-        static Replacement gate(String label) {
-            return new Replacement("", label, "");
-        }
+    private static final String NO_V2 = "only --enable-v2 controls the v2 API";
+    private static final String NO_PROXY = "Pharos has no v2 proxy";
+    private static final String OBSOLETE = "it is obsolete";
 
-        static Replacement none(String reason) {
-            return new Replacement("", "", reason);
-        }
+    static Iterable<DeprecatedFlag> all() {
+        return Iterables.concat(renamed(), gates(), withoutEffect(), ignored());
     }
 
-    private static final Replacement NO_V2 = Replacement.none("only --enable-v2 controls the v2 API");
-    private static final Replacement NO_PROXY = Replacement.none("Pharos has no v2 proxy");
-    private static final Replacement OBSOLETE = Replacement.none("it is obsolete");
-
-    static List<DeprecatedFlag> renamed() {
+    private static List<DeprecatedFlag> renamed() {
         return List.of(
                 renamed("ca-file", FlagType.TEXT, "trusted-ca-file"),
                 renamed("peer-ca-file", FlagType.TEXT, "peer-trusted-ca-file"),
@@ -53,7 +47,7 @@ record DeprecatedFlag(String name, FlagType flagType, Replacement replacement) {
                 experimental("watch-progress-notify-interval", FlagType.DURATION));
     }
 
-    static List<DeprecatedFlag> gates() {
+    private static List<DeprecatedFlag> gates() {
         return List.of(
                 gate("experimental-compact-hash-check-enabled", "CompactHashCheck"),
                 gate("experimental-enable-lease-checkpoint", "LeaseCheckpoint"),
@@ -63,29 +57,24 @@ record DeprecatedFlag(String name, FlagType flagType, Replacement replacement) {
                 gate("experimental-txn-mode-write-with-shared-buffer", "TxnModeWriteWithSharedBuffer"));
     }
 
-    static List<DeprecatedFlag> withoutEffect() {
+    private static List<DeprecatedFlag> withoutEffect() {
         return List.of(
-                new DeprecatedFlag(
-                        "discovery-proxy",
-                        FlagType.TEXT,
-                        Replacement.none("the v2 discovery service no longer exists")),
-                new DeprecatedFlag("experimental-enable-v2v3", FlagType.TEXT, NO_V2),
-                new DeprecatedFlag("v2-deprecation", FlagType.TEXT, NO_V2),
-                new DeprecatedFlag(
-                        "log-package-levels", FlagType.TEXT, Replacement.none("--log-level applies to all packages")),
-                new DeprecatedFlag(
-                        "max-snapshots", FlagType.UINT, Replacement.none("the store itself is the only snapshot")),
-                new DeprecatedFlag("next-cluster-version-compatible", FlagType.BOOL, OBSOLETE),
-                new DeprecatedFlag("proxy-dial-timeout", FlagType.UINT, NO_PROXY),
-                new DeprecatedFlag("proxy-failure-wait", FlagType.UINT, NO_PROXY),
-                new DeprecatedFlag("proxy-read-timeout", FlagType.UINT, NO_PROXY),
-                new DeprecatedFlag("proxy-refresh-interval", FlagType.UINT, NO_PROXY),
-                new DeprecatedFlag("proxy-write-timeout", FlagType.UINT, NO_PROXY));
+                noEffect("discovery-proxy", FlagType.TEXT, "the v2 discovery service no longer exists"),
+                noEffect("experimental-enable-v2v3", FlagType.TEXT, NO_V2),
+                noEffect("v2-deprecation", FlagType.TEXT, NO_V2),
+                noEffect("log-package-levels", FlagType.TEXT, "--log-level applies to all packages"),
+                noEffect("max-snapshots", FlagType.UINT, "the store itself is the only snapshot"),
+                noEffect("next-cluster-version-compatible", FlagType.BOOL, OBSOLETE),
+                noEffect("proxy-dial-timeout", FlagType.UINT, NO_PROXY),
+                noEffect("proxy-failure-wait", FlagType.UINT, NO_PROXY),
+                noEffect("proxy-read-timeout", FlagType.UINT, NO_PROXY),
+                noEffect("proxy-refresh-interval", FlagType.UINT, NO_PROXY),
+                noEffect("proxy-write-timeout", FlagType.UINT, NO_PROXY));
     }
 
     /** Obsolete flags, which are accepted without an argument. */
-    static List<DeprecatedFlag> ignored() {
-        return List.of(
+    private static List<DeprecatedFlag> ignored() {
+        return Stream.of(
                         "cluster-active-size",
                         "cluster-remove-delay",
                         "cluster-sync-interval",
@@ -101,13 +90,12 @@ record DeprecatedFlag(String name, FlagType flagType, Replacement replacement) {
                         "vv",
                         "test.coverprofile",
                         "test.outputdir")
-                .stream()
-                .map(name -> new DeprecatedFlag(name, FlagType.IGNORED, OBSOLETE))
+                .map(name -> noEffect(name, FlagType.IGNORED, OBSOLETE))
                 .toList();
     }
 
     private static DeprecatedFlag renamed(String name, FlagType flagType, String replacement) {
-        return new DeprecatedFlag(name, flagType, Replacement.flag(replacement));
+        return new DeprecatedFlag(name, flagType, replacement, "", "");
     }
 
     private static DeprecatedFlag experimental(String replacement, FlagType flagType) {
@@ -115,6 +103,10 @@ record DeprecatedFlag(String name, FlagType flagType, Replacement replacement) {
     }
 
     private static DeprecatedFlag gate(String name, String label) {
-        return new DeprecatedFlag(name, FlagType.BOOL, Replacement.gate(label));
+        return new DeprecatedFlag(name, FlagType.BOOL, "", label, "");
+    }
+
+    private static DeprecatedFlag noEffect(String name, FlagType flagType, String reason) {
+        return new DeprecatedFlag(name, flagType, "", "", reason);
     }
 }

@@ -4,8 +4,7 @@ import dev.pharos.server.config.ConfigReader.ConfigExitException;
 import dev.pharos.server.observation.log.LogEntry.LogField;
 import dev.pharos.server.observation.log.LogLevel;
 import dev.pharos.wire.internal.GoStrings;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -45,30 +44,29 @@ final class EnvironmentReader {
         return pharosValue.isEmpty() ? environment.getOrDefault(ETCD + suffix, "") : pharosValue;
     }
 
-    /** Sets every option that has a variable. */
+    /** Sets every option that has a variable. The values must hold only those of the command line so far. */
     void read(OptionValues values) {
         warnAboutVersion();
-        List<String> known = new ArrayList<>(NOT_OPTIONS);
-        Set<String> onCommandLine = Set.copyOf(values.explicitValues().keySet());
+        Set<String> known = new HashSet<>(NOT_OPTIONS);
         for (String flag : table.names()) {
             String suffix = Flag.environmentSuffix(flag);
             known.add(ETCD + suffix);
             known.add(PHAROS + suffix);
             if (!value(flag).isEmpty() && !NOT_OPTIONS.contains(ETCD + suffix)) {
-                readVariable(flag, values, onCommandLine);
+                readVariable(flag, values);
             }
         }
         warnAboutUnknown(known);
     }
 
-    private void readVariable(String flag, OptionValues values, Set<String> onCommandLine) {
+    private void readVariable(String flag, OptionValues values) {
         String suffix = Flag.environmentSuffix(flag);
         boolean hasPharosVariable =
                 !environment.getOrDefault(PHAROS + suffix, "").isEmpty();
         boolean hasBothVariables = hasPharosVariable
                 && !environment.getOrDefault(ETCD + suffix, "").isEmpty();
         String name = (hasPharosVariable ? PHAROS : ETCD) + suffix;
-        if (onCommandLine.contains(flag)) {
+        if (values.isSet(flag)) {
             log.add(
                     LogLevel.FATAL,
                     "conflicting environment variable is shadowed by corresponding command-line flag"
@@ -105,11 +103,10 @@ final class EnvironmentReader {
         }
     }
 
-    private void warnAboutUnknown(List<String> known) {
-        Set<String> names = Set.copyOf(known);
+    private void warnAboutUnknown(Set<String> known) {
         environment.keySet().forEach(name -> {
             boolean hasPrefix = name.startsWith(ETCD) || name.startsWith(PHAROS);
-            if (hasPrefix && !names.contains(name)) {
+            if (hasPrefix && !known.contains(name)) {
                 // Without its value, which may be a secret such as ETCD_ROOT_PASSWORD.
                 log.warn("unrecognized environment variable", new LogField("environment-variable", name));
             }

@@ -1,15 +1,14 @@
 package dev.pharos.server.config;
 
 import dev.pharos.wire.internal.GoStrings;
-import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The feature gates that are enabled. */
 public record FeatureGates(Set<FeatureGate> enabled) {
-    private static final FeatureGates DEFAULT = of(Map.of());
 
     public FeatureGates {
         enabled = Set.copyOf(enabled);
@@ -19,49 +18,38 @@ public record FeatureGates(Set<FeatureGate> enabled) {
         return enabled.contains(gate);
     }
 
-    /** The defaults, overridden by the given gates. */
-    static FeatureGates of(Map<FeatureGate, Boolean> chosen) {
+    /**
+     * Parses {@code A=true,B=false}. A gate that is named takes precedence over its group ({@code AllAlpha},
+     * {@code AllBeta}), and the group over the default.
+     */
+    static FeatureGates parse(String text) {
+        Map<String, Boolean> chosen = new HashMap<>();
+        for (String entry : text.split(",", -1)) {
+            if (!entry.isBlank()) {
+                parseOne(entry, chosen);
+            }
+        }
         Set<FeatureGate> enabled = EnumSet.noneOf(FeatureGate.class);
         for (FeatureGate gate : FeatureGate.values()) {
-            if (chosen.getOrDefault(gate, gate.stage() == FeatureGate.Stage.BETA)) {
+            boolean isBeta = gate.stage() == FeatureGate.Stage.BETA;
+            if (chosen.getOrDefault(gate.label(), chosen.getOrDefault(isBeta ? "AllBeta" : "AllAlpha", isBeta))) {
                 enabled.add(gate);
             }
         }
         return new FeatureGates(enabled);
     }
 
-    /**
-     * Parses {@code A=true,B=false}. A gate that is named takes precedence over its group ({@code AllAlpha},
-     * {@code AllBeta}).
-     */
-    static Map<FeatureGate, Boolean> parse(String text) {
-        Map<FeatureGate, Boolean> named = new EnumMap<>(FeatureGate.class);
-        Map<FeatureGate, Boolean> byGroup = new EnumMap<>(FeatureGate.class);
-        for (String entry : text.split(",", -1)) {
-            if (!entry.isBlank()) {
-                parseOne(entry, named, byGroup);
-            }
-        }
-        byGroup.putAll(named);
-        return byGroup;
-    }
-
-    private static void parseOne(String text, Map<FeatureGate, Boolean> named, Map<FeatureGate, Boolean> byGroup) {
+    private static void parseOne(String text, Map<String, Boolean> chosen) {
         int equals = text.indexOf('=');
         if (equals < 0) {
             throw new InvalidOptionException("missing bool value for " + text.strip());
         }
         String label = text.substring(0, equals).strip();
-        String value = text.substring(equals + 1).strip();
-        boolean on = parseValue(label, value);
-        Optional<FeatureGate> gate = FeatureGate.byLabel(label);
-        if (gate.isPresent()) {
-            named.put(gate.get(), on);
-        } else if (label.equals("AllAlpha")) {
-            putGroup(byGroup, FeatureGate.Stage.ALPHA, on);
-        } else if (label.equals("AllBeta")) {
-            putGroup(byGroup, FeatureGate.Stage.BETA, on);
-        } else {
+        chosen.put(label, parseValue(label, text.substring(equals + 1).strip()));
+        boolean isGroup = label.equals("AllAlpha") || label.equals("AllBeta");
+        if (!isGroup
+                && Stream.of(FeatureGate.values())
+                        .noneMatch(gate -> gate.label().equals(label))) {
             throw new InvalidOptionException("unrecognized feature gate: " + label);
         }
     }
@@ -72,14 +60,6 @@ public record FeatureGates(Set<FeatureGate> enabled) {
         } catch (InvalidOptionException e) {
             throw new InvalidOptionException("invalid value of " + label + "=" + value
                     + ", err: strconv.ParseBool: parsing " + GoStrings.quote(value) + ": invalid syntax");
-        }
-    }
-
-    private static void putGroup(Map<FeatureGate, Boolean> byGroup, FeatureGate.Stage stage, boolean on) {
-        for (FeatureGate gate : FeatureGate.values()) {
-            if (gate.stage() == stage) {
-                byGroup.put(gate, on);
-            }
         }
     }
 
@@ -115,15 +95,6 @@ public record FeatureGates(Set<FeatureGate> enabled) {
 
         public Stage stage() {
             return stage;
-        }
-
-        static Optional<FeatureGate> byLabel(String label) {
-            for (FeatureGate gate : values()) {
-                if (gate.label.equals(label)) {
-                    return Optional.of(gate);
-                }
-            }
-            return Optional.empty();
         }
     }
 }

@@ -1,7 +1,6 @@
 package dev.pharos.server.config;
 
 import dev.pharos.server.config.Flag.FlagGroup;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,17 +14,17 @@ final class FlagTable {
     static final String DEBUG = "debug";
 
     private final List<FlagGroup> groups = List.of(
-            MemberFlags.member(),
-            MemberFlags.raft(),
-            MemberFlags.clustering(),
-            MemberFlags.discovery(),
-            ServiceFlags.service(),
-            ServiceFlags.storage(),
-            SecurityFlags.client(),
-            SecurityFlags.peer(),
-            SecurityFlags.common(),
-            ServiceFlags.diagnostics(),
-            ServiceFlags.checks());
+            new FlagGroup("Member", MemberFlags.member()),
+            new FlagGroup("Raft", MemberFlags.raft()),
+            new FlagGroup("Clustering", MemberFlags.clustering()),
+            new FlagGroup("Discovery by a token", MemberFlags.discovery()),
+            new FlagGroup("Service", ServiceFlags.service()),
+            new FlagGroup("Storage", ServiceFlags.storage()),
+            new FlagGroup("TLS for clients", SecurityFlags.client()),
+            new FlagGroup("TLS for peers", SecurityFlags.peer()),
+            new FlagGroup("TLS for both, and users", SecurityFlags.common()),
+            new FlagGroup("Logging and metrics", ServiceFlags.diagnostics()),
+            new FlagGroup("Checks and features", ServiceFlags.checks()));
     private final Map<String, Flag> current = new LinkedHashMap<>();
     private final Map<String, DeprecatedFlag> deprecated = new LinkedHashMap<>();
     private final Map<String, FlagType> types = new LinkedHashMap<>();
@@ -37,11 +36,7 @@ final class FlagTable {
                 types.put(flag.name(), flag.flagType());
             }
         }
-        List<DeprecatedFlag> deprecatedFlags = new ArrayList<>(DeprecatedFlag.renamed());
-        deprecatedFlags.addAll(DeprecatedFlag.gates());
-        deprecatedFlags.addAll(DeprecatedFlag.withoutEffect());
-        deprecatedFlags.addAll(DeprecatedFlag.ignored());
-        for (DeprecatedFlag flag : deprecatedFlags) {
+        for (DeprecatedFlag flag : DeprecatedFlag.all()) {
             deprecated.put(flag.name(), flag);
             types.put(flag.name(), flag.flagType());
         }

@@ -82,13 +82,10 @@ final class LogFlags {
                 return settings;
             }
         } catch (YamlEngineException e) {
-            throw new InvalidOptionException("improperly formatted log rotation config: " + firstLine(e));
+            String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+            throw new InvalidOptionException("improperly formatted log rotation config: " + reason);
         }
         throw new InvalidOptionException("invalid log rotation config: " + GoStrings.quote(json));
-    }
-
-    private static String firstLine(YamlEngineException e) {
-        return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
     }
 
     private static int number(Map<?, ?> settings, String key) {

@@ -8,27 +8,21 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Validates option values beyond their syntax, in etcd's order and with etcd's error messages. Every method throws
  * {@link InvalidOptionException}.
  */
-final class OptionValidator {
+record OptionValidator(OptionValues values) {
     private static final long MAX_ELECTION_MILLIS = 50_000;
     private static final Pattern IPV4 = Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)(?:\\.(?!$)|$)){4}");
-
-    private final OptionValues values;
 
     /** Where the values come from. A file may omit options that a command line must have. */
     enum Source {
         COMMAND_LINE,
         FILE
-    }
-
-    OptionValidator(OptionValues values) {
-        this.values = values;
     }
 
     void check(Source source) {
@@ -116,15 +110,11 @@ final class OptionValidator {
         String state = values.text("initial-cluster-state");
         rejectIf(
                 !state.equals("new") && !state.equals("existing"), "unexpected clusterState " + GoStrings.quote(state));
-        boolean hasEndpoints = !values.text("discovery-endpoints").isEmpty();
-        boolean hasToken = !values.text("discovery-token").isEmpty();
-        int bootstrapMethods = (values.isSet("initial-cluster")
-                                && !values.text("initial-cluster").isEmpty()
-                        ? 1
-                        : 0)
-                + (hasEndpoints ? 1 : 0)
-                + (values.text("discovery-srv").isEmpty() ? 0 : 1)
-                + (values.text("discovery").isEmpty() ? 0 : 1);
+        boolean hasEndpoints = values.hasText("discovery-endpoints");
+        boolean hasToken = values.hasText("discovery-token");
+        long bootstrapMethods = Stream.of("initial-cluster", "discovery-endpoints", "discovery-srv", "discovery")
+                .filter(flag -> values.isSet(flag) && values.hasText(flag))
+                .count();
         rejectIf(
                 bootstrapMethods > 1,
                 "multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\","
@@ -162,8 +152,7 @@ final class OptionValidator {
     }
 
     private void checkGates() {
-        Map<FeatureGate, Boolean> chosen = FeatureGates.parse(values.text("feature-gates"));
-        FeatureGates gates = FeatureGates.of(chosen);
+        FeatureGates gates = FeatureGates.parse(values.text("feature-gates"));
         rejectIf(
                 gates.isEnabled(FeatureGate.LEASE_CHECKPOINT_PERSIST) && !gates.isEnabled(FeatureGate.LEASE_CHECKPOINT),
                 "enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint");
@@ -184,9 +173,8 @@ final class OptionValidator {
         rejectIf(
                 min.equals("TLS1.3") && !values.names("cipher-suites").isEmpty(),
                 "cipher suites cannot be configured when only TLS1.3 is enabled");
-        boolean hasCertificate = values.isTrue("auto-tls")
-                || (!values.text("cert-file").isEmpty()
-                        && !values.text("key-file").isEmpty());
+        boolean hasCertificate =
+                values.isTrue("auto-tls") || (values.hasText("cert-file") && values.hasText("key-file"));
         rejectIf(
                 !hasCertificate && isAnySecure("listen-client-urls", "listen-client-http-urls"),
                 "TLS key/cert (--cert-file, --key-file) must be provided for client url URL with HTTPS scheme");
@@ -209,13 +197,12 @@ final class OptionValidator {
         if (!isAnySecure("listen-peer-urls")) {
             return;
         }
-        boolean hasCertificate = values.nonEmpty("peer-cert-file").isPresent()
-                && values.nonEmpty("peer-key-file").isPresent();
+        boolean hasCertificate = values.hasText("peer-cert-file") && values.hasText("peer-key-file");
         rejectIf(
                 !hasCertificate && !values.isTrue("peer-auto-tls"),
                 "a peer URL with https needs --peer-cert-file and --peer-key-file, or --peer-auto-tls");
         rejectIf(
-                !hasCertificate && values.nonEmpty("peer-trusted-ca-file").isPresent(),
+                !hasCertificate && values.hasText("peer-trusted-ca-file"),
                 "no CA signs the certificates of --peer-auto-tls; set --peer-cert-file and --peer-key-file,"
                         + " or remove --peer-trusted-ca-file");
         rejectIf(
@@ -232,11 +219,11 @@ final class OptionValidator {
 
     /** Without a CA file, etcd accepts the certificates of all public CAs, or silently checks nothing. */
     private void requireAuthority(String caFlag, String authFlag, String... restrictions) {
-        if (values.nonEmpty(caFlag).isEmpty()) {
+        if (!values.hasText(caFlag)) {
             String advice = " needs --" + caFlag + ", the CA that signs the certificates to accept";
             rejectIf(values.isTrue(authFlag), "--" + authFlag + advice);
             for (String flag : restrictions) {
-                rejectIf(values.nonEmpty(flag).isPresent(), "--" + flag + advice);
+                rejectIf(values.hasText(flag), "--" + flag + advice);
             }
         }
     }
@@ -248,12 +235,7 @@ final class OptionValidator {
     }
 
     private boolean isAnySecure(String... flags) {
-        for (String flag : flags) {
-            if (values.urls(flag).stream().anyMatch(ServerUrl::isSecure)) {
-                return true;
-            }
-        }
-        return false;
+        return Stream.of(flags).flatMap(flag -> values.urls(flag).stream()).anyMatch(ServerUrl::isSecure);
     }
 
     private static void rejectIf(boolean condition, String text) {

@@ -1,14 +1,13 @@
 package dev.pharos.server.config;
 
+import com.google.common.primitives.Ints;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * The explicit values of options, as text by flag name, and the defaults of all others. Owned by the thread that reads
@@ -46,13 +45,8 @@ final class OptionValues {
     }
 
     String text(String name) {
-        @Nullable String value = given.get(name);
-        if (value != null) {
-            return value;
-        }
-        return Optional.ofNullable(table.current().get(name))
-                .map(Flag::defaultValue)
-                .orElse("");
+        Flag flag = table.current().get(name);
+        return given.getOrDefault(name, flag == null ? "" : flag.defaultValue());
     }
 
     boolean isTrue(String name) {
@@ -65,7 +59,7 @@ final class OptionValues {
 
     /** An integer, limited to the range of an int. */
     int intValue(String name) {
-        return (int) Math.max(Integer.MIN_VALUE, Math.min(longValue(name), Integer.MAX_VALUE));
+        return Ints.saturatedCast(longValue(name));
     }
 
     Duration duration(String name) {
@@ -78,6 +72,10 @@ final class OptionValues {
         return value.isZero() ? defaultValue : value;
     }
 
+    boolean hasText(String name) {
+        return !text(name).isEmpty();
+    }
+
     Optional<String> nonEmpty(String name) {
         return Optional.of(text(name)).filter(value -> !value.isEmpty());
     }
@@ -88,13 +86,11 @@ final class OptionValues {
     }
 
     List<String> names(String name) {
-        LinkedHashSet<String> names = new LinkedHashSet<>();
-        for (String each : text(name).split(",", -1)) {
-            if (!each.isBlank()) {
-                names.add(each.strip());
-            }
-        }
-        return new ArrayList<>(names);
+        return Stream.of(text(name).split(",", -1))
+                .filter(each -> !each.isBlank())
+                .map(String::strip)
+                .distinct()
+                .toList();
     }
 
     private FlagType type(String name) {

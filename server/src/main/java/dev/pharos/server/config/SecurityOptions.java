@@ -26,15 +26,6 @@ public record SecurityOptions(
             Optional<String> crlFile,
             TlsCallers callers,
             boolean selfSigned) {
-        public static final TlsFiles NONE = new TlsFiles(
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                new TlsCallers(false, List.of(), List.of(), true),
-                false);
 
         public TlsFiles withCertificate(String certificate, String key) {
             return new TlsFiles(
@@ -70,7 +61,6 @@ public record SecurityOptions(
      */
     public record TlsPolicy(
             List<String> cipherSuites, String minVersion, Optional<String> maxVersion, int selfSignedYears) {
-        public static final TlsPolicy DEFAULT = new TlsPolicy(List.of(), "TLS1.2", Optional.empty(), 1);
 
         public TlsPolicy {
             cipherSuites = List.copyOf(cipherSuites);

@@ -52,12 +52,7 @@ public record ServerOptions(
      * @param forceNewCluster whether to continue as the only member with the existing data
      */
     public record MemberOptions(
-            String name, Path dataDir, Optional<Path> walDir, MemberUrls urls, boolean forceNewCluster) {
-        /** The directory of the write-ahead log. */
-        public Path walDirectory() {
-            return walDir.orElseGet(() -> dataDir.resolve("member").resolve("wal"));
-        }
-    }
+            String name, Path dataDir, Optional<Path> walDir, MemberUrls urls, boolean forceNewCluster) {}
 
     /**
      * How a member without data founds or joins a cluster.
@@ -119,13 +114,21 @@ public record ServerOptions(
         /**
          * Keepalive pings on client connections.
          *
-         * @param minTime shortest time allowed between a client's pings
+         * @param minTime shortest time allowed between a client's pings; a client that violates it three times in a row
+         *     is disconnected with {@code too_many_pings}. Without an open call, one ping in two hours is allowed
          * @param interval time between the server's pings; zero turns them off
          */
         public record KeepAliveOptions(Duration minTime, Duration interval, Duration timeout) {}
 
-        /** Options of listening sockets. */
-        public record SocketOptions(boolean reusePort, boolean reuseAddress) {}
+        /**
+         * Options of listening sockets.
+         *
+         * @param reusePort {@code SO_REUSEPORT}: several sockets may listen on the port and share its connections
+         * @param reuseAddress {@code SO_REUSEADDR}: the address may still have closing connections; always on in Unix
+         */
+        public record SocketOptions(boolean reusePort, boolean reuseAddress) {
+            public static final SocketOptions NO_REUSE = new SocketOptions(false, false);
+        }
     }
 
     /**

@@ -28,23 +28,13 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /** Creates {@link ServerOptions} from validated values, and replaces zero or empty values with their defaults. */
-final class ServerOptionsFactory {
+record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, EarlyLog log) {
     private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
     private static final long LARGE_QUOTA_BYTES = 8L << 30;
     private static final int LARGE_REQUEST_BYTES = 10 << 20;
     private static final int DEFAULT_BCRYPT_COST = 10;
     private static final Duration MIN_PEER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration MIN_PROGRESS_INTERVAL = Duration.ofMillis(100);
-
-    private final OptionValues values;
-    private final AdvertisedAddresses addresses;
-    private final EarlyLog log;
-
-    ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, EarlyLog log) {
-        this.values = values;
-        this.addresses = addresses;
-        this.log = log;
-    }
 
     /**
      * Creates the options.
@@ -61,7 +51,7 @@ final class ServerOptionsFactory {
                 storage(),
                 security(),
                 diagnostics(),
-                FeatureGates.of(FeatureGates.parse(values.text("feature-gates"))));
+                FeatureGates.parse(values.text("feature-gates")));
     }
 
     private MemberOptions member(MemberUrls urls) {
@@ -270,8 +260,7 @@ final class ServerOptionsFactory {
                 values.nonEmpty((prefix.isEmpty() ? "client-" : prefix) + "crl-file"),
                 callers,
                 values.isTrue(prefix + "auto-tls")
-                        && (values.text(prefix + "cert-file").isEmpty()
-                                || values.text(prefix + "key-file").isEmpty()));
+                        && !(values.hasText(prefix + "cert-file") && values.hasText(prefix + "key-file")));
     }
 
     private AuthOptions auth() {

@@ -1,12 +1,11 @@
 package dev.pharos.server.network;
 
-import dev.pharos.server.network.ListenOptions.SocketReuse;
+import dev.pharos.server.config.ServerOptions.ServiceOptions.SocketOptions;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /** Checks that addresses are free to listen on, so that a start can fail before it has written anything. */
 public final class AddressCheck {
@@ -17,12 +16,12 @@ public final class AddressCheck {
      *
      * @throws ListenException for the first address that can't be bound, or that occurs twice
      */
-    public static void check(List<ListenAddress> addresses, Set<SocketReuse> reuse) {
+    public static void check(List<ListenAddress> addresses, SocketOptions sockets) {
         List<ServerSocketChannel> bound = new ArrayList<>();
         try {
             for (ListenAddress address : addresses) {
                 if (address instanceof ListenAddress.Tcp tcp && tcp.port() != 0) {
-                    bound.add(bind(tcp, reuse));
+                    bound.add(bind(tcp, sockets));
                 }
             }
         } finally {
@@ -30,12 +29,11 @@ public final class AddressCheck {
         }
     }
 
-    private static ServerSocketChannel bind(ListenAddress.Tcp address, Set<SocketReuse> reuse) {
+    private static ServerSocketChannel bind(ListenAddress.Tcp address, SocketOptions sockets) {
         ServerSocketChannel socket = null;
         try {
             socket = ServerSocketChannel.open();
-            if (reuse.contains(SocketReuse.PORT)
-                    && socket.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT)) {
+            if (sockets.reusePort() && socket.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT)) {
                 socket.setOption(StandardSocketOptions.SO_REUSEPORT, true);
             }
             return socket.bind(EventLoops.socketAddress(address));
@@ -52,7 +50,6 @@ public final class AddressCheck {
             socket.close();
         } catch (IOException failure) {
             // The socket accepted no connections. If the address is still in use, the start will report it.
-            return;
         }
     }
 }

@@ -58,7 +58,6 @@ final class ChunkedResponseWriter {
 
     ChunkedResponseWriter(
             ServerCall<?, InputStream> call, Http2Call http2, ResponseChunkReader reader, ResponseLimits limits) {
-
         this.call = call;
         this.http2 = http2;
         this.reader = reader;
@@ -115,7 +114,7 @@ final class ChunkedResponseWriter {
     private void read(ChunkRead chunkRead) {
         isReading = true;
         try {
-            limits.workerOf(memory.tenant()).execute(() -> {
+            limits.worker().of(memory.tenant()).execute(() -> {
                 try {
                     chunkRead.run();
                 } catch (Throwable failure) {
@@ -202,10 +201,10 @@ final class ChunkedResponseWriter {
     }
 
     private void checkProgress() {
-        if (isEnded || System.nanoTime() - progressNanos < limits.timeoutNanos()) {
+        if (isEnded || System.nanoTime() - progressNanos < limits.timeout().toNanos()) {
             return;
         }
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(limits.timeoutNanos());
+        long seconds = limits.timeout().toSeconds();
         if (isAdmitted) {
             long times = THROTTLE.eventsToLog();
             if (times > 0) {

@@ -1,6 +1,6 @@
 package dev.pharos.server.network;
 
-import dev.pharos.server.network.ListenOptions.SocketReuse;
+import dev.pharos.server.config.ServerOptions.ServiceOptions.SocketOptions;
 import dev.pharos.wire.internal.EventLoopShutdown;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -30,7 +30,6 @@ import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 
@@ -45,15 +44,15 @@ public final class EventLoops implements AutoCloseable {
     private static final long STACK_BYTES = 8L << 20;
 
     private final EventLoopGroup group;
-    private final boolean nativeLoops;
+    private final boolean nativeLoops = Epoll.isAvailable();
 
     /** Empty on threads that don't belong to these loops. */
     private final ThreadLocal<Optional<IterationTasks>> iterationTasks =
             ThreadLocal.withInitial(this::tasksOfThisThread);
 
-    private EventLoops(EventLoopGroup group, boolean nativeLoops) {
-        this.group = group;
-        this.nativeLoops = nativeLoops;
+    private EventLoops(int threads, String name) {
+        this.group = new MultiThreadIoEventLoopGroup(
+                threads, threads(name), nativeLoops ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
     /**
@@ -62,11 +61,7 @@ public final class EventLoops implements AutoCloseable {
      * @param name prefix of the thread names
      */
     public static EventLoops start(int threads, String name) {
-        boolean nativeLoops = Epoll.isAvailable();
-        return new EventLoops(
-                new MultiThreadIoEventLoopGroup(
-                        threads, threads(name), nativeLoops ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()),
-                nativeLoops);
+        return new EventLoops(threads, name);
     }
 
     private static ThreadFactory threads(String name) {
@@ -169,12 +164,12 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** The options for a listening socket. */
-    List<ChannelOption<Boolean>> options(ListenAddress address, Set<SocketReuse> reuse) {
+    List<ChannelOption<Boolean>> options(ListenAddress address, SocketOptions sockets) {
         List<ChannelOption<Boolean>> options = new ArrayList<>();
-        if (address instanceof ListenAddress.Tcp && reuse.contains(SocketReuse.ADDRESS)) {
+        if (address instanceof ListenAddress.Tcp && sockets.reuseAddress()) {
             options.add(ChannelOption.SO_REUSEADDR);
         }
-        if (address instanceof ListenAddress.Tcp && reuse.contains(SocketReuse.PORT) && canSharePorts()) {
+        if (address instanceof ListenAddress.Tcp && sockets.reusePort() && canSharePorts()) {
             options.add(
                     nativeLoops
                             ? UnixChannelOption.SO_REUSEPORT

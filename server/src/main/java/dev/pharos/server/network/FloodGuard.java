@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Protects against HTTP/2 floods: closes connections that receive too many frames that cause work without being part of
- * a request, with the error {@code ENHANCE_YOUR_CALM}. Pings are limited by {@code KeepAlive}. Below these limits, the
+ * a request, with the error {@code ENHANCE_YOUR_CALM}. gRPC limits pings itself. Below these limits, the
  * {@link FairReadHandler} slows floods down. Owned by the event loop of the connection.
  */
 final class FloodGuard extends Http2FrameListenerDecorator {

@@ -1,7 +1,7 @@
 package dev.pharos.server.network;
 
 import dev.pharos.runtime.budget.FairReadHandler;
-import dev.pharos.server.network.ListenOptions.KeepAlive;
+import dev.pharos.server.config.ServerOptions.ServiceOptions.KeepAliveOptions;
 import dev.pharos.server.network.ListenerGroup.BoundListener;
 import dev.pharos.wire.internal.GrpcRefusal;
 import io.grpc.HandlerRegistry;
@@ -10,7 +10,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerCredentials;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -34,9 +33,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A listener for gRPC, optionally with HTTP/1.1 on the same port. */
-final class GrpcListener implements BoundListener {
+record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implements BoundListener {
     static final int BACKLOG = 4096;
     private static final int WINDOW_BYTES = 1 << 20;
+
+    /** The size limit for the headers of a call, including tokens. */
+    private static final int MAX_METADATA_BYTES = 16 * 1024;
 
     /**
      * gRPC's own error for compressed messages beyond the limit differs from that of Go servers. Therefore it accepts
@@ -44,24 +46,17 @@ final class GrpcListener implements BoundListener {
      */
     private static final int EXTRA_MESSAGE_BYTES = 16 << 20;
 
-    private final Server server;
-    private final Optional<HttpConnectionGroup> http;
-
-    private GrpcListener(Server server, Optional<HttpConnectionGroup> http) {
-        this.server = server;
-        this.http = http;
-    }
-
     static GrpcListener open(
             ListenAddress address,
             ListenOptions options,
             ListenerProtocols protocols,
             EventLoops loops,
             ConnectionLimit limit) {
+        GrpcServerConfig grpc = protocols.grpc().orElseThrow();
         Optional<HttpConnectionGroup> http = protocols.http().map(HttpConnectionGroup::new);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         EventLoops.socketAddress(address),
-                        credentials(http, options, protocols.grpc().orElseThrow()))
+                        InternalNettyServerCredentials.create(new SharedPortNegotiator(http, options, grpc)))
                 .channelFactory(limit.channels(
                         loops.serverChannelType(address),
                         connection -> protocols.installTls(connection, options.protocolTimeout())))
@@ -71,18 +66,16 @@ final class GrpcListener implements BoundListener {
                 .directExecutor()
                 // HTTP/1.1 connections never complete gRPC's handshake; ProtocolSniffer has its own timeout.
                 .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
-                .fallbackHandlerRegistry(
-                        new UnknownMethodRegistry(protocols.grpc().orElseThrow()));
-        protocols.grpc().orElseThrow().tracers().forEach(builder::addStreamTracerFactory);
-        loops.options(address, options.reuse()).forEach(option -> builder.withOption(option, true));
+                .fallbackHandlerRegistry(new UnknownMethodRegistry(grpc));
+        grpc.tracers().forEach(builder::addStreamTracerFactory);
+        loops.options(address, options.sockets()).forEach(option -> builder.withOption(option, true));
         limit(builder, options);
         InternalNettyServerBuilder.setStatsEnabled(builder, false);
         InternalNettyServerBuilder.setTracingEnabled(builder, false);
-        ResponseFlowControl flowControl =
-                new ResponseFlowControl(protocols.grpc().orElseThrow().responseLimits());
-        for (ServerServiceDefinition service : protocols.grpc().orElseThrow().services()) {
-            builder.addService(flowControl.of(GrpcRequestValidator.of(
-                    service, protocols.grpc().orElseThrow(), options.maxInboundMessageBytes())));
+        ResponseFlowControl flowControl = new ResponseFlowControl(grpc.responseLimits());
+        for (ServerServiceDefinition service : grpc.services()) {
+            builder.addService(
+                    flowControl.of(GrpcRequestValidator.of(service, grpc, options.maxInboundMessageBytes())));
         }
         try {
             return new GrpcListener(builder.build().start(), http);
@@ -91,26 +84,21 @@ final class GrpcListener implements BoundListener {
         }
     }
 
-    private static ServerCredentials credentials(
-            Optional<HttpConnectionGroup> http, ListenOptions options, GrpcServerConfig services) {
-        return InternalNettyServerCredentials.create(new SharedPortNegotiator(http, options, services));
-    }
-
     private static void limit(NettyServerBuilder builder, ListenOptions options) {
-        KeepAlive keepAlive = options.keepAlive();
-        long pingNanos = keepAlive.serverInterval().isZero()
+        KeepAliveOptions keepAlive = options.keepAlive();
+        long pingNanos = keepAlive.interval().isZero()
                 ? Long.MAX_VALUE
-                : keepAlive.serverInterval().toNanos();
+                : keepAlive.interval().toNanos();
         builder.maxInboundMessageSize(Math.addExact(options.maxInboundMessageBytes(), EXTRA_MESSAGE_BYTES))
-                .maxInboundMetadataSize(options.maxInboundMetadataBytes())
+                .maxInboundMetadataSize(MAX_METADATA_BYTES)
                 .maxConcurrentCallsPerConnection(options.maxConcurrentStreams())
                 .flowControlWindow(WINDOW_BYTES)
                 // This limit also counts resets that the server sends because of the client.
                 .maxRstFramesPerWindow(FloodGuard.MAX_RESETS, FloodGuard.WINDOW_SECONDS)
                 .keepAliveTime(pingNanos, TimeUnit.NANOSECONDS)
-                .keepAliveTimeout(keepAlive.serverTimeout().toNanos(), TimeUnit.NANOSECONDS)
-                .permitKeepAliveTime(keepAlive.minClientInterval().toNanos(), TimeUnit.NANOSECONDS)
-                .permitKeepAliveWithoutCalls(keepAlive.idlePings() == KeepAlive.IdlePings.PERMITTED);
+                .keepAliveTimeout(keepAlive.timeout().toNanos(), TimeUnit.NANOSECONDS)
+                .permitKeepAliveTime(keepAlive.minTime().toNanos(), TimeUnit.NANOSECONDS)
+                .permitKeepAliveWithoutCalls(false);
     }
 
     @Override
@@ -153,8 +141,7 @@ final class GrpcListener implements BoundListener {
 
         UnknownMethodRegistry(GrpcServerConfig grpc) {
             services = grpc.services().stream()
-                    .map((ServerServiceDefinition service) ->
-                            service.getServiceDescriptor().getName())
+                    .map(service -> service.getServiceDescriptor().getName())
                     .collect(Collectors.toUnmodifiableSet());
         }
 
@@ -184,49 +171,23 @@ final class GrpcListener implements BoundListener {
         }
     }
 
-    /** Puts a {@link ProtocolSniffer} in front of gRPC's own protocol negotiation. */
-    private static final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
-        private final InternalProtocolNegotiator.ProtocolNegotiator plaintext;
-        private final Optional<HttpConnectionGroup> http;
-        private final Duration protocolTimeout;
-
-        SharedPortNegotiator(Optional<HttpConnectionGroup> http, ListenOptions options, GrpcServerConfig services) {
-            this.plaintext = new FilteringNegotiator(options, services);
-            this.http = http;
-            this.protocolTimeout = options.protocolTimeout();
-        }
-
-        @Override
-        public AsciiString scheme() {
-            return plaintext.scheme();
-        }
-
-        @Override
-        public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-            return new ProtocolSniffer(() -> plaintext.newHandler(grpc), http, protocolTimeout);
-        }
-
-        @Override
-        public void close() {
-            plaintext.close();
-        }
-    }
-
     /**
-     * Sets up gRPC connections, with the handlers that limit messages and open calls and share the event loop
-     * fairly.
+     * Puts a {@link ProtocolSniffer} in front of gRPC's own protocol negotiation. If the connection speaks gRPC, it
+     * gets the handlers that limit messages and open calls and share the event loop fairly.
      */
-    private static final class FilteringNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
+    private static final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
         private final InternalProtocolNegotiator.ProtocolNegotiator plaintext =
                 InternalProtocolNegotiators.serverPlaintext();
         private final FairReadHandler.FloodThrottle floods = new FairReadHandler.FloodThrottle(System.nanoTime());
+        private final Optional<HttpConnectionGroup> http;
         private final ListenOptions options;
-        private final ResponseLimits pace;
+        private final ResponseLimits limits;
         private final Set<String> streamingPaths;
 
-        FilteringNegotiator(ListenOptions options, GrpcServerConfig services) {
+        SharedPortNegotiator(Optional<HttpConnectionGroup> http, ListenOptions options, GrpcServerConfig services) {
+            this.http = http;
             this.options = options;
-            this.pace = services.responseLimits();
+            this.limits = services.responseLimits();
             this.streamingPaths = services.services().stream()
                     .flatMap(service -> service.getMethods().stream())
                     .map(ServerMethodDefinition::getMethodDescriptor)
@@ -242,8 +203,12 @@ final class GrpcListener implements BoundListener {
 
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+            return new ProtocolSniffer(() -> newGrpcHandler(grpc), http, options.protocolTimeout());
+        }
+
+        private ChannelHandler newGrpcHandler(GrpcHttp2ConnectionHandler grpc) {
             InboundMessageLimiter.installIn(grpc, options, streamingPaths);
-            GrpcRequestFilter.installIn(grpc, pace.refusalMemory());
+            GrpcRequestFilter.installIn(grpc, limits.refusalMemory());
             return new FairReadHandler(plaintext.newHandler(grpc), floods, System::nanoTime);
         }
 

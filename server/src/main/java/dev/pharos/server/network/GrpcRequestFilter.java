@@ -138,37 +138,39 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
         }
     }
 
-    /** Headers without a method are the trailers of an accepted request. */
+    /** Refuses a request if necessary, without waiting for the rest of it. */
     private boolean accept(ChannelHandlerContext ctx, int streamId, Http2Headers headers, boolean endOfStream) {
+        Http2Headers refusal = refusalOf(ctx, headers);
+        if (refusal == null) {
+            return true;
+        }
+        detach(grpc.encoder().writeHeaders(ctx, streamId, refusal, 0, true, ctx.newPromise()));
+        if (!endOfStream) {
+            detach(grpc.resetStream(ctx, streamId, Http2Error.NO_ERROR.code(), ctx.newPromise()));
+        }
+        return false;
+    }
+
+    /** Headers without a method are the trailers of an accepted request. */
+    private @Nullable Http2Headers refusalOf(ChannelHandlerContext ctx, Http2Headers headers) {
         CharSequence method = headers.method();
         if (method == null) {
-            return true;
+            return null;
         }
         CharSequence type = headers.get(CONTENT_TYPE);
         if (!isGrpc(type)) {
             String message = "invalid gRPC request content-type " + quoted(type == null ? "" : type);
-            refuse(
-                    ctx,
-                    streamId,
-                    responseHeaders(UNSUPPORTED_MEDIA_TYPE, Status.Code.INVALID_ARGUMENT, message),
-                    endOfStream);
-            return false;
+            return responseHeaders(UNSUPPORTED_MEDIA_TYPE, Status.Code.INVALID_ARGUMENT, message);
         }
         if (!AsciiString.contentEquals("POST", method)) {
             String message = "Received a HEADERS frame with :method " + quoted(method) + " which should be POST";
-            refuse(ctx, streamId, responseHeaders(METHOD_NOT_ALLOWED, Status.Code.INTERNAL, message), endOfStream);
-            return false;
+            return responseHeaders(METHOD_NOT_ALLOWED, Status.Code.INTERNAL, message);
         }
         if (!ctx.channel().isWritable() && ended != null && ended.isOverdrawn()) {
             Status busy = EtcdError.TOO_MANY_REQUESTS.toStatus();
-            refuse(
-                    ctx,
-                    streamId,
-                    responseHeaders(200, busy.getCode(), String.valueOf(busy.getDescription())),
-                    endOfStream);
-            return false;
+            return responseHeaders(200, busy.getCode(), String.valueOf(busy.getDescription()));
         }
-        return true;
+        return null;
     }
 
     private static boolean isGrpc(@Nullable CharSequence type) {
@@ -195,14 +197,6 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
         return new DefaultHttp2Headers()
                 .set("grpc-status", Integer.toString(code.value()))
                 .set("grpc-message", percentEncoded(message));
-    }
-
-    /** Sends the response without waiting for the rest of the request. */
-    private void refuse(ChannelHandlerContext ctx, int streamId, Http2Headers responseHeaders, boolean endOfStream) {
-        detach(grpc.encoder().writeHeaders(ctx, streamId, responseHeaders, 0, true, ctx.newPromise()));
-        if (!endOfStream) {
-            detach(grpc.resetStream(ctx, streamId, Http2Error.NO_ERROR.code(), ctx.newPromise()));
-        }
     }
 
     private static String quoted(CharSequence text) {

@@ -72,7 +72,11 @@ final class GrpcRequestValidator {
                         new CheckingMarshaller<>(original.getRequestMarshaller(), bounds),
                         original.getResponseMarshaller())
                 .build();
-        return ServerMethodDefinition.create(descriptor, new CheckingHandler<>(method));
+        ServerCallHandler<Q, A> handler = method.getServerCallHandler();
+        return ServerMethodDefinition.create(descriptor, (call, headers) -> {
+            OriginalCall<Q, A> originalCall = new OriginalCall<>(call, original);
+            return new CheckingListener<>(originalCall, handler.startCall(originalCall, headers));
+        });
     }
 
     private static final class CheckingMarshaller<Q> implements MethodDescriptor.Marshaller<Object> {
@@ -135,29 +139,9 @@ final class GrpcRequestValidator {
         }
 
         private static Status unreadable(Exception unreadable) {
-            return GrpcRefusal.malformedRequest(reason(unreadable));
-        }
-
-        private static String reason(Exception unreadable) {
             Throwable cause = unreadable.getCause();
             Throwable informative = cause instanceof InvalidProtocolBufferException ? cause : unreadable;
-            return String.valueOf(informative.getMessage());
-        }
-    }
-
-    private static final class CheckingHandler<Q, A> implements ServerCallHandler<Object, A> {
-        private final MethodDescriptor<Q, A> descriptor;
-        private final ServerCallHandler<Q, A> handler;
-
-        CheckingHandler(ServerMethodDefinition<Q, A> method) {
-            descriptor = method.getMethodDescriptor();
-            handler = method.getServerCallHandler();
-        }
-
-        @Override
-        public ServerCall.Listener<Object> startCall(ServerCall<Object, A> call, Metadata headers) {
-            OriginalCall<Q, A> original = new OriginalCall<>(call, descriptor);
-            return new CheckingListener<>(original, handler.startCall(original, headers));
+            return GrpcRefusal.malformedRequest(String.valueOf(informative.getMessage()));
         }
     }
 
@@ -194,14 +178,6 @@ final class GrpcRequestValidator {
                 refused = true;
                 call.close(refusal.status(), new Metadata());
             }
-        }
-
-        boolean isRefused() {
-            return refused;
-        }
-
-        void ended() {
-            ended = true;
         }
 
         private boolean isOpen() {
@@ -268,27 +244,27 @@ final class GrpcRequestValidator {
                 if (http2 != null) {
                     http2.onInvalidRequest(refusal.requestBytes());
                 }
-            } else if (!call.isRefused()) {
+            } else if (!call.refused) {
                 service.onMessage((Q) message);
             }
         }
 
         @Override
         public void onHalfClose() {
-            if (!call.isRefused()) {
+            if (!call.refused) {
                 service.onHalfClose();
             }
         }
 
         @Override
         public void onCancel() {
-            call.ended();
+            call.ended = true;
             service.onCancel();
         }
 
         @Override
         public void onComplete() {
-            if (call.isRefused()) {
+            if (call.refused) {
                 service.onCancel();
             } else {
                 service.onComplete();

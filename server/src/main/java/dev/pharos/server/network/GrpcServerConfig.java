@@ -1,6 +1,5 @@
 package dev.pharos.server.network;
 
-import dev.pharos.runtime.budget.FairExecutor;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
@@ -24,18 +23,5 @@ public record GrpcServerConfig(
         services = List.copyOf(services);
         interceptors = List.copyOf(interceptors);
         tracers = List.copyOf(tracers);
-    }
-
-    public GrpcServerConfig(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors) {
-        this(services, interceptors, List.of(), ResponseLimits.defaults(FairExecutor.direct()));
-    }
-
-    /** With transactions of any size. */
-    public GrpcServerConfig(
-            List<ServerServiceDefinition> services,
-            List<ServerInterceptor> interceptors,
-            List<ServerStreamTracer.Factory> tracers,
-            ResponseLimits pace) {
-        this(services, interceptors, tracers, pace, Integer.MAX_VALUE);
     }
 }

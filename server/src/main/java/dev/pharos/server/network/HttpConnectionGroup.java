@@ -40,11 +40,7 @@ final class HttpConnectionGroup {
     void closeImmediately() {
         for (Channel channel : open) {
             ChannelHandlerContext first = channel.pipeline().firstContext();
-            if (first == null) {
-                detach(channel.close());
-            } else {
-                detach(first.close());
-            }
+            detach(first == null ? channel.close() : first.close());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pharos.server.network;
 
+import com.google.common.base.Throwables;
 import java.util.Locale;
 import java.util.OptionalInt;
 
@@ -9,10 +10,6 @@ public final class ListenException extends RuntimeException {
     private static final String ADDRESS_IN_USE = "address already in use";
 
     private final int takenPort;
-
-    private ListenException(String message, Throwable cause) {
-        this(message, cause, 0);
-    }
 
     private ListenException(String message, Throwable cause, int takenPort) {
         super(message, cause);
@@ -26,21 +23,18 @@ public final class ListenException extends RuntimeException {
 
     static ListenException unknownHost(ListenAddress.Tcp address) {
         return new ListenException(
-                "listen tcp: lookup " + address.host() + ": no such host", new Throwable("unresolved"));
+                "listen tcp: lookup " + address.host() + ": no such host", new Throwable("unresolved"), 0);
     }
 
     static ListenException unsupported(ListenAddress address) {
         return new ListenException(
                 "listen " + address + ": unix sockets are not supported on this platform",
-                new UnsupportedOperationException("epoll"));
+                new UnsupportedOperationException("epoll"),
+                0);
     }
 
     static ListenException bind(ListenAddress address, Throwable failure) {
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        String reason = reason(cause);
+        String reason = reason(Throwables.getRootCause(failure));
         int takenPort = reason.equals(ADDRESS_IN_USE) && address instanceof ListenAddress.Tcp tcp ? tcp.port() : 0;
         return new ListenException("listen " + address + ": bind: " + reason, failure, takenPort);
     }

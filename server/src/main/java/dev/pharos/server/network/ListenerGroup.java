@@ -14,7 +14,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** The listeners of a server, from binding the addresses to closing the last connection. */
+/**
+ * The listeners of a server, from binding the addresses to closing the last connection. Each address serves gRPC,
+ * HTTP/1.1 or both, because etcd's clients expect both on one port. The first bytes of a connection show its protocol:
+ *
+ * <pre>
+ *   accepted --- complete HTTP/2 preface ---------> gRPC's handlers
+ *       |
+ *       +------- any byte that differs from it ---> the installed HTTP/1.1 handlers
+ *       |
+ *       +------- still unclear after a timeout ---> closed
+ * </pre>
+ *
+ * <p>A connection belongs to one event loop. The group is started and stopped by one thread at a time.
+ */
 public final class ListenerGroup {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -124,15 +137,7 @@ public final class ListenerGroup {
     }
 
     /** A listener for HTTP/1.1 only. */
-    private static final class HttpListener implements BoundListener {
-        private final Channel server;
-        private final HttpConnectionGroup connections;
-
-        private HttpListener(Channel server, HttpConnectionGroup connections) {
-            this.server = server;
-            this.connections = connections;
-        }
-
+    private record HttpListener(Channel server, HttpConnectionGroup connections) implements BoundListener {
         static HttpListener open(
                 ListenAddress address,
                 ListenOptions options,
@@ -153,7 +158,7 @@ public final class ListenerGroup {
                             connections.add(channel);
                         }
                     });
-            loops.options(address, options.reuse()).forEach(option -> bootstrap.option(option, true));
+            loops.options(address, options.sockets()).forEach(option -> bootstrap.option(option, true));
             ChannelFuture bound =
                     bootstrap.bind(EventLoops.socketAddress(address)).awaitUninterruptibly();
             if (!bound.isSuccess()) {

@@ -37,7 +37,6 @@ public final class ListeningProcess {
             }
         } catch (IOException elsewhere) {
             // Only Linux has /proc.
-            return Optional.empty();
         }
         return Optional.empty();
     }
@@ -57,7 +56,6 @@ public final class ListeningProcess {
             }
         } catch (IOException missing) {
             // Not Linux, or no IPv6.
-            return sockets;
         }
         return sockets;
     }
@@ -71,7 +69,6 @@ public final class ListeningProcess {
             }
         } catch (IOException hidden) {
             // The process has ended or belongs to another user.
-            return false;
         }
         return false;
     }

@@ -29,7 +29,7 @@ public final class MultiplexService {
     /** Each stream has turns of its own on the event loop. A client needs further ones only when its token changes. */
     private static final int MAX_STREAMS_PER_CONNECTION = 8;
 
-    private static final AttributeKey<Semaphore> PLACES = AttributeKey.valueOf(MultiplexService.class, "places");
+    private static final AttributeKey<Semaphore> PERMITS = AttributeKey.valueOf(MultiplexService.class, "permits");
 
     private final FairBudget memory;
     private final GrpcServerConfig services;
@@ -64,17 +64,17 @@ public final class MultiplexService {
 
     private ServerCall.Listener<CallBatch> open(ServerCall<CallBatch, AnswerBatch> call, Metadata headers) {
         Http2Call http2 = Objects.requireNonNull(Http2Call.current());
-        Attribute<Semaphore> ofConnection = http2.ctx().channel().attr(PLACES);
+        Attribute<Semaphore> ofConnection = http2.ctx().channel().attr(PERMITS);
         ofConnection.setIfAbsent(new Semaphore(MAX_STREAMS_PER_CONNECTION));
-        Semaphore places = ofConnection.get();
-        if (!places.tryAcquire()) {
+        Semaphore permits = ofConnection.get();
+        if (!permits.tryAcquire()) {
             call.close(EtcdError.TOO_MANY_REQUESTS.toStatus(), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         MultiplexStream stream =
                 new MultiplexStream(call, headers, methods, services.tracers(), http2, memory, ended -> {
                     if (streams.remove(ended)) {
-                        places.release();
+                        permits.release();
                     }
                 });
         streams.add(stream);

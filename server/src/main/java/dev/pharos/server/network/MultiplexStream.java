@@ -1,6 +1,9 @@
 package dev.pharos.server.network;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.common.io.ByteStreams;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.pharos.runtime.budget.FairReadHandler;
@@ -32,7 +35,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -112,7 +114,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         while (!isEnded && !unstarted.isEmpty()) {
             if (busyNanos > FairReadHandler.TURN_NANOS && !memory.isOverdrawn()) {
                 busyNanos = 0;
-                Future<?> unused = http2.loop().schedule(this::startCalls, 1, TimeUnit.NANOSECONDS);
+                detach(http2.loop().schedule(this::startCalls, 1, TimeUnit.NANOSECONDS));
                 return;
             }
             closeOnBug(() -> accept(unstarted.remove()));
@@ -245,19 +247,26 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         return batch.build();
     }
 
-    /** A call as its service sees it. Its lock guards what the service sets. */
+    /** A call as its service sees it. */
     private final class CarriedCall<Q, A> extends ServerCall<Q, A> {
         private final long id;
         private final MethodDescriptor<Q, A> method;
         private final List<ServerStreamTracer> tracers = new ArrayList<>(1);
         private Listener<Q> service = new Listener<>() {};
+
+        @GuardedBy("this")
         private final Answer.Builder answer = Answer.newBuilder();
 
         /** The rest of a long response. */
+        @GuardedBy("this")
         private @Nullable InputStream unsent;
 
+        @GuardedBy("this")
         private @Nullable Status status;
+
+        @GuardedBy("this")
         private long chargedBytes;
+
         private volatile boolean isCancelled;
 
         CarriedCall(long id, MethodDescriptor<Q, A> method, Metadata callHeaders) {
@@ -311,6 +320,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
             return part;
         }
 
+        @GuardedBy("this")
         private void readPart(InputStream response) {
             int bytes = ResponseFlowControl.length(response);
             byte[] part = new byte[Math.min(bytes, Multiplexing.BATCH_BYTES)];
@@ -339,6 +349,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
             tracers.forEach(tracer -> tracer.streamClosed(outcome));
         }
 
+        @GuardedBy("this")
         private void discardUnsent() {
             InputStream response = unsent;
             unsent = null;

@@ -8,6 +8,7 @@ import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -25,18 +26,17 @@ import org.jspecify.annotations.Nullable;
  * completely into native memory before it sends the first byte, and keeps it until the client has read the last one.
  */
 final class ResponseFlowControl {
-    private static final MethodDescriptor.Marshaller<InputStream> STREAM_MARSHALLER =
-            new MethodDescriptor.Marshaller<>() {
-                @Override
-                public InputStream stream(InputStream response) {
-                    return response;
-                }
+    private static final Marshaller<InputStream> STREAM_MARSHALLER = new Marshaller<>() {
+        @Override
+        public InputStream stream(InputStream response) {
+            return response;
+        }
 
-                @Override
-                public InputStream parse(InputStream stream) {
-                    throw new UnsupportedOperationException("a server does not parse its responses");
-                }
-            };
+        @Override
+        public InputStream parse(InputStream stream) {
+            throw new UnsupportedOperationException("a server does not parse its responses");
+        }
+    };
 
     private final ResponseLimits limits;
 

@@ -1,5 +1,6 @@
 package dev.pharos.server.process;
 
+import com.google.common.primitives.Ints;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.server.api.console.WebConsole;
 import dev.pharos.server.api.gateway.JsonGateway;
@@ -9,17 +10,13 @@ import dev.pharos.server.api.http.HttpRouter;
 import dev.pharos.server.api.http.HttpRouter.Monitoring;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerOptions.HttpOptions;
-import dev.pharos.server.config.ServerOptions.ServiceOptions.KeepAliveOptions;
-import dev.pharos.server.config.ServerOptions.ServiceOptions.SocketOptions;
+import dev.pharos.server.config.ServerOptions.ServiceOptions;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.config.resources.ConnectionLimits;
 import dev.pharos.server.network.ConnectionLimit;
 import dev.pharos.server.network.EventLoops;
 import dev.pharos.server.network.GrpcServerConfig;
 import dev.pharos.server.network.ListenOptions;
-import dev.pharos.server.network.ListenOptions.KeepAlive;
-import dev.pharos.server.network.ListenOptions.KeepAlive.IdlePings;
-import dev.pharos.server.network.ListenOptions.SocketReuse;
 import dev.pharos.server.network.ListenerGroup;
 import dev.pharos.server.network.ListenerProtocols;
 import dev.pharos.server.network.http.CompleteHttpResponse;
@@ -29,10 +26,9 @@ import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.server.network.tls.TlsContext;
 import dev.pharos.server.observation.log.ServerLog;
-import dev.pharos.server.process.telemetry.RejectedConnectionLog;
+import dev.pharos.server.process.telemetry.OverloadLog;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -70,7 +66,7 @@ public final class ClientEndpoints {
         this.options = componentOptions.options();
         this.eventLoops = eventLoops;
         this.log = log;
-        this.budget = componentOptions.memory().incompleteRequests(new RejectedConnectionLog(log, "clients"));
+        this.budget = componentOptions.memory().incompleteRequests(OverloadLog.refusedConnections(log, "clients"));
     }
 
     /**
@@ -89,10 +85,9 @@ public final class ClientEndpoints {
      *
      * @param inProcessServer the same services in process, for the JSON gateway
      */
-    public ClientEndpoints open(GrpcServerConfig grpc, InProcessGrpcServer inProcessServer, HttpServices services) {
+    public void open(GrpcServerConfig grpc, InProcessGrpcServer inProcessServer, HttpServices services) {
         try {
             openAll(grpc, inProcessServer, services);
-            return this;
         } catch (RuntimeException failure) {
             closeAfter(failure);
             throw failure;
@@ -177,28 +172,11 @@ public final class ClientEndpoints {
 
     private ListenerGroup start(List<ServerUrl> urls, ListenerProtocols protocols, ConnectionLimit limit) {
         ListenUrls listenUrls = new ListenUrls(urls);
+        ServiceOptions service = options.service();
         ListenOptions listen = ListenOptions.of(listenUrls.addresses(), componentOptions.maxMessageBytes())
-                .withBudget(budget)
-                .withKeepAlive(keepAlive(options.service().keepAlive()))
-                .withReuse(socketReuse(options.service().sockets()))
-                .withMaxConcurrentStreams((int)
-                        Math.min(Integer.MAX_VALUE, options.service().limits().maxConcurrentStreams()));
+                .withGrpc(Ints.saturatedCast(service.limits().maxConcurrentStreams()), budget, service.keepAlive())
+                .withSockets(service.sockets());
         return ListenerGroup.start(listen, listenUrls.secure(protocols, tls, budget), eventLoops, limit);
-    }
-
-    public static Set<SocketReuse> socketReuse(SocketOptions sockets) {
-        Set<SocketReuse> reuse = EnumSet.noneOf(SocketReuse.class);
-        if (sockets.reusePort()) {
-            reuse.add(SocketReuse.PORT);
-        }
-        if (sockets.reuseAddress()) {
-            reuse.add(SocketReuse.ADDRESS);
-        }
-        return reuse;
-    }
-
-    private static KeepAlive keepAlive(KeepAliveOptions rules) {
-        return new KeepAlive(rules.minTime(), rules.interval(), rules.timeout(), IdlePings.REFUSED);
     }
 
     private void logReady(List<ServerUrl> urls, String traffic) {

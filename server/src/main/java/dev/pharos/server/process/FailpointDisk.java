@@ -13,24 +13,41 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The directory of the WAL, with etcd's failpoints around writes and syncs. Implements {@code raft}'s {@link Disk}. */
-public final class FailpointDisk implements Disk {
+/**
+ * A directory of Raft's storage, with etcd's failpoints. This class forwards to the file system; its two variants, for
+ * the WAL and for snapshot records, override the steps that have a failpoint.
+ */
+public abstract class FailpointDisk implements Disk {
     private final Disk disk;
-    private final Durability durability;
 
-    private FailpointDisk(Disk disk, Durability durability) {
-        this.disk = disk;
-        this.durability = durability;
+    private FailpointDisk(Path directory) {
+        this.disk = FileSystemDisk.at(directory);
     }
 
     /** The directory of the WAL. With {@link Durability#UNSAFE}, files are never synced. */
     public static Disk log(Path directory, Durability durability) {
-        return new FailpointDisk(FileSystemDisk.at(directory), durability);
+        return new FailpointDisk(directory) {
+            @Override
+            public DiskFile open(String name) {
+                return new FailpointFile(super.open(name), durability);
+            }
+
+            @Override
+            public DiskFile create(String name) {
+                return new FailpointFile(super.create(name), durability);
+            }
+
+            @Override
+            public void delete(String name) {
+                super.delete(name);
+                Failpoint.RAFT_AFTER_WAL_RELEASE.hit();
+            }
+        };
     }
 
     /** The directory of Raft's snapshot records, which only say where the log begins. */
     public static Disk snapshots(Path directory) {
-        return new SnapshotFailpointDisk(FileSystemDisk.at(directory));
+        return new SnapshotRecordDisk(directory);
     }
 
     /** The segment options of the WAL; failpoints can override them in tests. */
@@ -58,12 +75,12 @@ public final class FailpointDisk implements Disk {
 
     @Override
     public DiskFile open(String name) {
-        return new FailpointFile(disk.open(name), durability);
+        return disk.open(name);
     }
 
     @Override
     public DiskFile create(String name) {
-        return new FailpointFile(disk.create(name), durability);
+        return disk.create(name);
     }
 
     @Override
@@ -74,7 +91,6 @@ public final class FailpointDisk implements Disk {
     @Override
     public void delete(String name) {
         disk.delete(name);
-        Failpoint.RAFT_AFTER_WAL_RELEASE.hit();
     }
 
     @Override
@@ -135,42 +151,21 @@ public final class FailpointDisk implements Disk {
         }
     }
 
-    /**
-     * The directory of Raft's snapshot records, with etcd's failpoints around the record of a snapshot that a peer has
-     * sent. The database file of such a snapshot is in this directory already.
-     */
-    private static final class SnapshotFailpointDisk implements Disk {
+    /** Has failpoints around the record of a snapshot that a peer has sent, whose database file is here already. */
+    private static final class SnapshotRecordDisk extends FailpointDisk {
         private static final int INDEX_START = 17;
         private static final int INDEX_END = 33;
-
-        private final Disk disk;
 
         /** True from the renaming of such a record until the directory is synced. */
         private final AtomicBoolean recordRenamed = new AtomicBoolean();
 
-        SnapshotFailpointDisk(Disk disk) {
-            this.disk = disk;
+        SnapshotRecordDisk(Path directory) {
+            super(directory);
         }
 
         /** Record names start with {@code TERM-INDEX.snap}; the name of the database is {@code INDEX.snap.db}. */
         private boolean isReceivedSnapshot(String name) {
-            return name.length() > INDEX_END
-                    && disk.list().contains(name.substring(INDEX_START, INDEX_END) + ".snap.db");
-        }
-
-        @Override
-        public String location() {
-            return disk.location();
-        }
-
-        @Override
-        public List<String> list() {
-            return disk.list();
-        }
-
-        @Override
-        public DiskFile open(String name) {
-            return disk.open(name);
+            return name.length() > INDEX_END && list().contains(name.substring(INDEX_START, INDEX_END) + ".snap.db");
         }
 
         @Override
@@ -178,38 +173,23 @@ public final class FailpointDisk implements Disk {
             if (isReceivedSnapshot(name)) {
                 Failpoint.RAFT_BEFORE_SAVE_SNAP.hit();
             }
-            return disk.create(name);
+            return super.create(name);
         }
 
         @Override
         public void rename(String from, String to) {
-            disk.rename(from, to);
+            super.rename(from, to);
             if (isReceivedSnapshot(to)) {
                 recordRenamed.set(true);
             }
         }
 
         @Override
-        public void delete(String name) {
-            disk.delete(name);
-        }
-
-        @Override
         public void syncDirectory() {
-            disk.syncDirectory();
+            super.syncDirectory();
             if (recordRenamed.getAndSet(false)) {
                 Failpoint.RAFT_AFTER_SAVE_SNAP.hit();
             }
-        }
-
-        @Override
-        public long freeBytes() {
-            return disk.freeBytes();
-        }
-
-        @Override
-        public DiskLock lock() {
-            return disk.lock();
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.server.process;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.kvstore.activestore.ActiveStore;
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.Backend.BackendClosedException;
@@ -82,7 +84,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -98,8 +99,8 @@ public final class GrpcServiceSet implements AutoCloseable {
     private final ClusterOperations cluster;
     private final SnapshotStreamer snapshots;
     private final RequestHandler peerApi;
-    private final LeaseOperations leaseOperations;
-    private final LeaseService leases;
+    private final LeaseOperations leases;
+    private final LeaseService leaseService;
     private final FollowerService followers;
 
     private final QuotaEnforcer quota;
@@ -136,9 +137,8 @@ public final class GrpcServiceSet implements AutoCloseable {
                 pools.readers().of(Tenant.SERVER));
         LeaderForwarder leaderForwarder =
                 new LeaderForwarder(member, new HttpLeaderClient(context.peers()), componentOptions.requestTimeout());
-        LeaseOperations leases = new LeaseOperations(member, renewals, gate, leaderForwarder);
-        this.leaseOperations = leases;
-        this.leases = new LeaseService(leases);
+        this.leases = new LeaseOperations(member, renewals, gate, leaderForwarder);
+        this.leaseService = new LeaseService(leases);
         this.hub = waiting.hub();
         this.turns = waiting.turns();
         this.store = store;
@@ -158,7 +158,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         this.definitions = List.of(
                 new KvService(kv, ranges).definition(),
                 startWatches(member, hub, context).definition(),
-                this.leases.bindService(),
+                leaseService.bindService(),
                 new ClusterService(cluster).bindService(),
                 new MaintenanceService(maintenance, downgrades, snapshots).bindService(),
                 createAuthService(member, gate, context).bindService(),
@@ -191,7 +191,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         long clusterId = member.applied().headerFactory().clusterId();
         return new PeerApiRouter(
                 new PromotionRequestHandler(clusterId, cluster),
-                new LeaseRequestHandler(leaseOperations),
+                new LeaseRequestHandler(leases),
                 new HashKvRequestHandler(clusterId, maintenance),
                 new DowngradeRequestHandler(clusterId, downgrades),
                 hub);
@@ -214,7 +214,7 @@ public final class GrpcServiceSet implements AutoCloseable {
             KvOperations kv, LeaseOperations leases, WatchHub hub, ServiceContext context) {
         FollowerService service = new FollowerService(
                 kv, leases, hub, context.peers(), context.callMemory(), context.quotas(), maxTxnOperations(context));
-        Future<?> unused = context.pools().timer().scheduleWithFixedDelay(service::tick, 1, 1, TimeUnit.SECONDS);
+        detach(context.pools().timer().scheduleWithFixedDelay(service::tick, 1, 1, TimeUnit.SECONDS));
         return service;
     }
 
@@ -269,7 +269,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     }
 
     public LeaseOperations leases() {
-        return leaseOperations;
+        return leases;
     }
 
     public QuotaEnforcer quota() {
@@ -288,7 +288,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     public void endStreams() {
         hub.endAll(EtcdError.STOPPED);
         turns.stop();
-        leases.stop();
+        leaseService.stop();
         followers.stop();
     }
 
@@ -365,7 +365,6 @@ public final class GrpcServiceSet implements AutoCloseable {
                 store.backend().compactFully();
             } catch (BackendClosedException stopping) {
                 // The server is closing. The next start uses the files as they are.
-                return;
             } catch (RuntimeException failure) {
                 store.failed(failure);
             } finally {
@@ -376,50 +375,35 @@ public final class GrpcServiceSet implements AutoCloseable {
     }
 
     /** Sends requests to the leader over HTTP and maps its rejections to etcd's errors. Thread-safe. */
-    private static final class HttpLeaderClient implements LeaderClient {
+    private record HttpLeaderClient(PeerClient client) implements LeaderClient {
         private static final int NOT_FOUND = 404;
         private static final int PRECONDITION_FAILED = 412;
-
-        private final PeerClient client;
-
-        HttpLeaderClient(PeerClient client) {
-            this.client = client;
-        }
 
         /** A lease that doesn't exist has a TTL of 0, which is not an error. */
         @Override
         public CompletionStage<LeaseKeepAliveResponse> renew(ClusterMember leader, long lease) {
-            return handleRejection(
+            return ifNotFound(
                     client.renew(leader, lease),
-                    rejection -> rejection.status() == NOT_FOUND
-                            ? CompletableFuture.completedFuture(LeaseKeepAliveResponse.newBuilder()
-                                    .setID(lease)
-                                    .build())
-                            : CompletableFuture.failedFuture(rejection));
+                    () -> LeaseKeepAliveResponse.newBuilder().setID(lease).build());
         }
 
         /** A leader of etcd doesn't know this request. */
         @Override
         public CompletionStage<List<Long>> renewAll(ClusterMember leader, List<Long> leases) {
-            return handleRejection(
+            return ifNotFound(
                     client.renewAll(leader, leases),
-                    rejection -> rejection.status() == NOT_FOUND
-                            ? CompletableFuture.completedFuture(
-                                    Collections.nCopies(leases.size(), LeaseOperations.RENEW_ALONE))
-                            : CompletableFuture.failedFuture(rejection));
+                    () -> Collections.nCopies(leases.size(), LeaseOperations.RENEW_ALONE));
         }
 
         @Override
         public CompletionStage<LeaseTimeToLiveResponse> timeToLive(
                 ClusterMember leader, LeaseTimeToLiveRequest request) {
-            return handleRejection(
+            return ifNotFound(
                     client.timeToLive(leader, request),
-                    rejection -> rejection.status() == NOT_FOUND
-                            ? CompletableFuture.completedFuture(LeaseTimeToLiveResponse.newBuilder()
-                                    .setID(request.getID())
-                                    .setTTL(-1)
-                                    .build())
-                            : CompletableFuture.failedFuture(rejection));
+                    () -> LeaseTimeToLiveResponse.newBuilder()
+                            .setID(request.getID())
+                            .setTTL(-1)
+                            .build());
         }
 
         @Override
@@ -439,6 +423,14 @@ public final class GrpcServiceSet implements AutoCloseable {
                         isReadiness ? EtcdError.LEARNER_NOT_READY : EtcdError.MEMBER_NOT_LEARNER);
             }
             return rejection;
+        }
+
+        private static <T> CompletionStage<T> ifNotFound(CompletionStage<T> request, Supplier<T> instead) {
+            return handleRejection(
+                    request,
+                    rejection -> rejection.status() == NOT_FOUND
+                            ? CompletableFuture.completedFuture(instead.get())
+                            : CompletableFuture.failedFuture(rejection));
         }
 
         private static <T> CompletionStage<T> handleRejection(

@@ -6,6 +6,7 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
@@ -16,26 +17,20 @@ public final class InProcessGrpcServer implements AutoCloseable {
     private final Server server;
     private final ManagedChannel channel;
 
-    private InProcessGrpcServer(Server server, ManagedChannel channel) {
-        this.server = server;
-        this.channel = channel;
-    }
-
-    public static InProcessGrpcServer open(GrpcServerConfig grpc) {
+    public InProcessGrpcServer(GrpcServerConfig grpc) {
         String name = UUID.randomUUID().toString();
         InProcessServerBuilder builder =
                 InProcessServerBuilder.forName(name).directExecutor().maxInboundMetadataSize(Integer.MAX_VALUE);
         grpc.tracers().forEach(builder::addStreamTracerFactory);
-        grpc.services()
-                .forEach(service ->
-                        builder.addService(ServerInterceptors.interceptForward(service, grpc.interceptors())));
+        for (ServerServiceDefinition service : grpc.services()) {
+            builder.addService(ServerInterceptors.interceptForward(service, grpc.interceptors()));
+        }
         try {
-            Server server = builder.build().start();
-            ManagedChannel channel = InProcessChannelBuilder.forName(name)
+            this.server = builder.build().start();
+            this.channel = InProcessChannelBuilder.forName(name)
                     .directExecutor()
                     .maxInboundMessageSize(Integer.MAX_VALUE)
                     .build();
-            return new InProcessGrpcServer(server, channel);
         } catch (IOException failure) {
             throw new ServerStartException("the in-process gRPC server did not start", failure);
         }

@@ -23,10 +23,11 @@ public record ListenUrls(List<ServerUrl> urls) {
     Function<ListenAddress, ListenerProtocols> secure(
             ListenerProtocols protocols, TlsContext tls, ReceiveBudget budget) {
         return address -> {
-            List<ServerUrl> here =
+            List<ServerUrl> matching =
                     urls.stream().filter(url -> address(url).equals(address)).toList();
-            Plaintext plaintext = here.stream().allMatch(ServerUrl::isSecure) ? Plaintext.REFUSED : Plaintext.ACCEPTED;
-            return here.stream().anyMatch(ServerUrl::isSecure)
+            Plaintext plaintext =
+                    matching.stream().allMatch(ServerUrl::isSecure) ? Plaintext.REFUSED : Plaintext.ACCEPTED;
+            return matching.stream().anyMatch(ServerUrl::isSecure)
                     ? protocols.withTls(new TlsAcceptor(tls, plaintext, budget))
                     : protocols;
         };

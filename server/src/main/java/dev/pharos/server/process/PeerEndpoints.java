@@ -2,6 +2,7 @@ package dev.pharos.server.process;
 
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.server.api.http.HttpAccessPolicy;
+import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.network.ConnectionLimit;
 import dev.pharos.server.network.EventLoops;
@@ -36,13 +37,12 @@ public final class PeerEndpoints {
             RequestHandler requestHandler,
             Admission admission,
             ServerLog log) {
-        List<ServerUrl> urls = componentOptions.options().member().urls().listenPeer();
+        ServerOptions options = componentOptions.options();
+        List<ServerUrl> urls = options.member().urls().listenPeer();
         ListenUrls listenUrls = new ListenUrls(urls);
         ListenOptions listenOptions = ListenOptions.of(listenUrls.addresses(), componentOptions.maxMessageBytes())
-                .withReuse(ClientEndpoints.socketReuse(
-                        componentOptions.options().service().sockets()));
-        RequestHandler guarded =
-                HttpAccessPolicy.forPrograms(componentOptions.options().ownHosts(), requestHandler);
+                .withSockets(options.service().sockets());
+        RequestHandler guarded = HttpAccessPolicy.forPrograms(options.ownHosts(), requestHandler);
         ListenerProtocols http = ListenerProtocols.httpOnly(
                 pipeline -> HttpConnection.install(pipeline, guarded, admission.incompleteMessages()));
         ListenerGroup listener = ListenerGroup.start(

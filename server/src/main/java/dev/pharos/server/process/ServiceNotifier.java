@@ -28,13 +28,9 @@ public final class ServiceNotifier {
     private final String socket;
     private final ServerLog log;
 
-    private ServiceNotifier(String socket, ServerLog log) {
-        this.socket = socket;
+    public ServiceNotifier(Map<String, String> environment, ServerLog log) {
+        this.socket = environment.getOrDefault("NOTIFY_SOCKET", "");
         this.log = log;
-    }
-
-    public static ServiceNotifier from(Map<String, String> environment, ServerLog log) {
-        return new ServiceNotifier(environment.getOrDefault("NOTIFY_SOCKET", ""), log);
     }
 
     /** Reports that the service is ready. Call it once, when the server can serve clients. */

@@ -1,6 +1,7 @@
 package dev.pharos.server.process;
 
 import dev.pharos.kvstore.activestore.ActiveStore;
+import dev.pharos.kvstore.activestore.MemberSnapshot;
 import dev.pharos.kvstore.datadir.ReceivedSnapshotFile;
 import dev.pharos.kvstore.datadir.ReceivedSnapshotFiles;
 import dev.pharos.raft.model.Snapshot;
@@ -21,12 +22,11 @@ public final class SnapshotTransferAdapter {
 
     public static SnapshotTransferPorts ports(ActiveStore store, ReceivedSnapshotFiles received, int maxHeaderBytes) {
         return new SnapshotTransferPorts(
-                () -> new BackendSnapshot(dev.pharos.kvstore.activestore.MemberSnapshot.of(
-                        store.backend(), maxHeaderBytes - HEADER_OVERHEAD_BYTES)),
+                () -> new BackendSnapshot(MemberSnapshot.of(store.backend(), maxHeaderBytes - HEADER_OVERHEAD_BYTES)),
                 snapshot -> new SnapshotFileWriter(received.begin(snapshot.at().index())));
     }
 
-    private record BackendSnapshot(dev.pharos.kvstore.activestore.MemberSnapshot source) implements OutgoingSnapshot {
+    private record BackendSnapshot(MemberSnapshot source) implements OutgoingSnapshot {
         @Override
         public Snapshot snapshot() {
             return source.snapshot();

@@ -42,13 +42,11 @@ import org.jspecify.annotations.Nullable;
 /** Finds out who a client is: logs users in, and reads the token or the certificate of each call. Thread-safe. */
 public final class Authenticator implements AutoCloseable {
     /** Carries the client's address. The gateway always overwrites it; on other calls it must not be trusted. */
-    public static final Metadata.Key<String> CLIENT_ADDRESS =
-            Metadata.Key.of("pharos-client-address", Metadata.ASCII_STRING_MARSHALLER);
+    public static final Metadata.Key<String> CLIENT_ADDRESS = header("pharos-client-address");
 
     private static final Metadata.Key<String> TOKEN = header("token");
     private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
-    private static final Metadata.Key<String> PROXIED =
-            Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> PROXIED = header("grpcgateway-accept");
     private static final String BEARER = "Bearer ";
 
     private static final int LOGIN_OVERHEAD_BYTES = 2048;

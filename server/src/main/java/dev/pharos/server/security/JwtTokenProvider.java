@@ -1,5 +1,6 @@
 package dev.pharos.server.security;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -25,7 +26,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -72,7 +72,7 @@ final class JwtTokenProvider implements TokenProvider {
                 reason -> log.warn("changed JWT keys can't be used; the previous ones stay in use")
                         .with("error", reason)
                         .write());
-        Future<?> unused = thread.scheduleWithFixedDelay(ring::refresh, 1, 1, TimeUnit.SECONDS);
+        detach(thread.scheduleWithFixedDelay(ring::refresh, 1, 1, TimeUnit.SECONDS));
     }
 
     private static <K, V> Cache<K, V> newCache() {

@@ -24,7 +24,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -53,8 +52,8 @@ final class PasswordVerifier implements AutoCloseable {
     private final ExecutorService newPasswordThread = startThreads(1);
 
     private final HashFunction hmac;
-    private final LoginThrottle perUser = new LoginThrottle(10, Duration.ofSeconds(1), System::nanoTime);
-    private final LoginThrottle perAddress = new LoginThrottle(100, Duration.ofMillis(200), System::nanoTime);
+    private final LoginThrottle perUser = new LoginThrottle(10, Duration.ofSeconds(1));
+    private final LoginThrottle perAddress = new LoginThrottle(100, Duration.ofMillis(200));
     private final Map<String, CompletableFuture<Boolean>> attempts = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Boolean>> checks = new ConcurrentHashMap<>();
     private final Cache<String, Boolean> verified = Caffeine.newBuilder()
@@ -175,7 +174,6 @@ final class PasswordVerifier implements AutoCloseable {
 
         private final int burst;
         private final Duration interval;
-        private final LongSupplier nanoClock;
 
         private final Cache<String, TokenBucket> buckets = Caffeine.newBuilder()
                 .maximumSize(MAX_SOURCES)
@@ -183,10 +181,9 @@ final class PasswordVerifier implements AutoCloseable {
                 .build();
 
         /** Allows {@code burst} failures at once, and then one per interval. */
-        LoginThrottle(int burst, Duration interval, LongSupplier nanoClock) {
+        LoginThrottle(int burst, Duration interval) {
             this.burst = burst;
             this.interval = interval;
-            this.nanoClock = nanoClock;
         }
 
         /**
@@ -195,7 +192,7 @@ final class PasswordVerifier implements AutoCloseable {
          * @throws RequestRejectedException if that would be too long; nothing is charged then
          */
         synchronized long charge(String source) {
-            long now = nanoClock.getAsLong();
+            long now = System.nanoTime();
             TokenBucket bucket = buckets.get(source, first -> new TokenBucket(burst, (double) interval.toNanos(), now));
             long delay = bucket.nanosUntil(1, now);
             if (delay > MAX_DELAY.toNanos()) {
@@ -210,7 +207,7 @@ final class PasswordVerifier implements AutoCloseable {
         synchronized void refund(String source) {
             TokenBucket bucket = buckets.getIfPresent(source);
             if (bucket != null) {
-                bucket.take(-1, nanoClock.getAsLong());
+                bucket.take(-1, System.nanoTime());
             }
         }
     }

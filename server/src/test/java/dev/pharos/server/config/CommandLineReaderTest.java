@@ -2,6 +2,7 @@ package dev.pharos.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ class CommandLineReaderTest {
                 "-name", "a", "--data-dir=/d", "--wal-dir", "/w", "-election-timeout=2000", "--pre-vote=false");
         assertThat(options.member().name()).isEqualTo("a");
         assertThat(options.member().dataDir()).hasToString("/d");
-        assertThat(options.member().walDirectory()).hasToString("/w");
+        assertThat(options.member().walDir()).contains(Path.of("/w"));
         assertThat(options.raft().electionTicks()).isEqualTo(20);
         assertThat(options.raft().preVote()).isFalse();
     }

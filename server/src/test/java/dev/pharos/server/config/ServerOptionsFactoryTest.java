@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.cluster.InitialCluster;
 import dev.pharos.kvstore.cluster.ServerUrl;
+import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.server.config.CompactionOptions.Retention;
 import dev.pharos.server.config.FeatureGates.FeatureGate;
 import dev.pharos.server.config.SecurityOptions.TokenOptions;
@@ -13,6 +14,7 @@ import dev.pharos.server.config.ServerOptions.ServiceOptions;
 import dev.pharos.server.observation.log.LogLevel;
 import dev.pharos.server.observation.log.LogOptions.LogFormat;
 import dev.pharos.server.observation.log.LogOptions.LogRotation;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +27,8 @@ class ServerOptionsFactoryTest {
         ServerOptions options = result.options();
         assertThat(options.member().name()).isEqualTo("default");
         assertThat(options.member().dataDir()).hasToString("default.etcd");
-        assertThat(options.member().walDirectory()).hasToString("default.etcd/member/wal");
+        assertThat(DataDir.at(options.member().dataDir(), options.member().walDir()).log())
+                .endsWithRaw(Path.of("default.etcd/member/wal"));
         assertThat(options.bootstrap().initialCluster()).isEqualTo("default=http://localhost:2380");
         assertThat(options.bootstrap().state()).isEqualTo(ClusterState.NEW);
         assertThat(options.raft())

@@ -3,6 +3,7 @@ package dev.pharos.server.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.chaos.WireBytes;
+import dev.pharos.server.config.ServerOptions.ServiceOptions.KeepAliveOptions;
 import dev.pharos.server.listen.fakes.FakeServer;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.testkit.await.Await;
@@ -44,9 +45,11 @@ final class InboundMessageLimiterTest {
     private final FakeServer services = new FakeServer();
     private final ListenerGroup listener = ListenerGroup.start(
             ListenOptions.of(List.of(ListenAddress.tcp("127.0.0.1", 0)), FakeServer.MAX_MESSAGE_BYTES)
-                    .withBudget(budget),
-            ListenerProtocols.grpcOnly(
-                    new GrpcServerConfig(services.grpc().services(), List.of(new AllocatorRecorder()))),
+                    .withGrpc(
+                            Integer.MAX_VALUE,
+                            budget,
+                            new KeepAliveOptions(Duration.ofSeconds(5), Duration.ofHours(2), Duration.ofSeconds(20))),
+            ListenerProtocols.grpcOnly(services.grpc(List.of(new AllocatorRecorder()))),
             loops);
 
     private final Map<RawConnection, DefaultHttp2HeadersDecoder> decoders = new HashMap<>();

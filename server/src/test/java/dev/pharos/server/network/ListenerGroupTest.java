@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.server.config.ServerOptions.ServiceOptions.SocketOptions;
 import dev.pharos.server.listen.fakes.FakeServer;
-import dev.pharos.server.network.ListenOptions.SocketReuse;
 import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
@@ -37,7 +37,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -64,6 +63,17 @@ class ListenerGroupTest {
             listener.stop(Duration.ZERO);
         }
         loops.close();
+    }
+
+    private static ListenOptions withProtocolTimeout(ListenOptions options, Duration timeout) {
+        return new ListenOptions(
+                options.addresses(),
+                options.maxInboundMessageBytes(),
+                options.maxConcurrentStreams(),
+                options.budget(),
+                options.keepAlive(),
+                timeout,
+                options.sockets());
     }
 
     private static ListenOptions loopback() {
@@ -137,7 +147,7 @@ class ListenerGroupTest {
 
     @Test
     void a_connection_without_a_recognized_protocol_is_closed_after_a_timeout() throws Exception {
-        int port = listen(loopback().withProtocolTimeout(Duration.ofMillis(50)));
+        int port = listen(withProtocolTimeout(loopback(), Duration.ofMillis(50)));
         try (RawConnection silent = new RawConnection(port);
                 RawConnection half = new RawConnection(port)) {
             half.send("PRI * HTT");
@@ -148,7 +158,7 @@ class ListenerGroupTest {
 
     @Test
     void the_detection_timeout_does_not_close_recognized_connections() throws Exception {
-        int port = listen(loopback().withProtocolTimeout(Duration.ofMillis(100)));
+        int port = listen(withProtocolTimeout(loopback(), Duration.ofMillis(100)));
         try (RawConnection http = new RawConnection(port);
                 RawConnection silent = new RawConnection(port)) {
             http.send("GET /one HTTP/1.1\r\nHost: x\r\n\r\n");
@@ -350,12 +360,13 @@ class ListenerGroupTest {
     @Test
     void sockets_with_reuse_port_share_a_port() {
         Prerequisites.require(loops.canSharePorts(), "Netty's epoll transport");
-        ListenOptions sharing = loopback().withReuse(Set.of(SocketReuse.PORT, SocketReuse.ADDRESS));
+        ListenOptions sharing = loopback().withSockets(new SocketOptions(true, true));
         int port = listen(sharing);
         ListenOptions same = ListenOptions.of(List.of(ListenAddress.tcp("127.0.0.1", port)), 1 << 20);
-        assertThat(listen(same.withReuse(Set.of(SocketReuse.PORT)))).isEqualTo(port);
+        assertThat(listen(same.withSockets(new SocketOptions(true, false)))).isEqualTo(port);
         assertThat(listen(
-                        same.withReuse(Set.of(SocketReuse.PORT)), ListenerProtocols.httpOnly(EchoPathHandler::install)))
+                        same.withSockets(new SocketOptions(true, false)),
+                        ListenerProtocols.httpOnly(EchoPathHandler::install)))
                 .isEqualTo(port);
         assertThatThrownBy(() -> listen(same)).isInstanceOf(ListenException.class);
     }

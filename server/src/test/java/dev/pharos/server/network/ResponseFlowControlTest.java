@@ -53,7 +53,7 @@ class ResponseFlowControlTest {
     /** One permit per call that the server cancelled. */
     private final Semaphore cancelled = new Semaphore(0);
 
-    private ListenerGroup listener = start(ResponseLimits.defaults(new FairExecutor(workers, 100)));
+    private ListenerGroup listener = start(FakeServer.responseLimits(new FairExecutor(workers, 100)));
 
     /** Responds with a value whose length is the limit of the request. */
     private final class LongResponses extends KVGrpc.KVImplBase {
@@ -80,7 +80,7 @@ class ResponseFlowControlTest {
     private ListenerGroup start(ResponseLimits limits, ServerServiceDefinition service) {
         ListenOptions options =
                 ListenOptions.of(List.of(ListenAddress.tcp("127.0.0.1", 0)), FakeServer.MAX_MESSAGE_BYTES);
-        GrpcServerConfig grpc = new GrpcServerConfig(List.of(service), List.of(), List.of(), limits);
+        GrpcServerConfig grpc = new GrpcServerConfig(List.of(service), List.of(), List.of(), limits, Integer.MAX_VALUE);
         return ListenerGroup.start(options, ListenerProtocols.grpcOnly(grpc), loops);
     }
 
@@ -254,7 +254,7 @@ class ResponseFlowControlTest {
     void a_response_to_a_cancelled_call_is_closed() throws Exception {
         CompletableFuture<StreamObserver<StreamedResponse>> call = new CompletableFuture<>();
         listener.stop(Duration.ZERO);
-        listener = start(ResponseLimits.defaults(new FairExecutor(workers, 100)), streaming((request, responses) -> {
+        listener = start(FakeServer.responseLimits(new FairExecutor(workers, 100)), streaming((request, responses) -> {
             ((ServerCallStreamObserver<StreamedResponse>) responses).setOnCancelHandler(cancelled::release);
             call.complete(responses);
         }));

@@ -68,7 +68,7 @@ class ServiceNotifierTest {
     }
 
     private void notifySocket(String socket) {
-        ServiceNotifier notifier = ServiceNotifier.from(Map.of("NOTIFY_SOCKET", socket), log);
+        ServiceNotifier notifier = new ServiceNotifier(Map.of("NOTIFY_SOCKET", socket), log);
         notifier.ready();
         notifier.stopping();
         log.close();
@@ -108,7 +108,7 @@ class ServiceNotifierTest {
 
     @Test
     void without_the_variable_nothing_is_sent() {
-        ServiceNotifier.from(Map.of(), log).ready();
+        new ServiceNotifier(Map.of(), log).ready();
         log.close();
         assertThat(out.toString(UTF_8)).contains("successfully notified init daemon");
         assertThat(received).isEmpty();

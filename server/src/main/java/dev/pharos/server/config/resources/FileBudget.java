@@ -37,16 +37,12 @@ record FileBudget(long limit, int processors) {
 
     /** Files of one store. There are two stores while a received snapshot replaces the current one. */
     int store() {
-        return share();
-    }
-
-    /** Connections from peers; each peer opens about ten. */
-    int peers() {
-        return share();
-    }
-
-    private int share() {
         return (int) Math.max(MIN_SHARE, Math.min(MAX_SHARE, limit / 16));
+    }
+
+    /** Connections from peers get the same share; each peer opens about ten. */
+    int peers() {
+        return store();
     }
 
     /** Connections to the listeners that only serve metrics. */

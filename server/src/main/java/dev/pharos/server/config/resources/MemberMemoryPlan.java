@@ -53,15 +53,11 @@ public final class MemberMemoryPlan {
     private final HeapBudget budget;
 
     /**
-     * Divides the heap of this process.
+     * Divides a heap.
      *
      * @param maxMessageBytes the largest message that a client may send
      * @throws ServerStartException if the heap is too small for a member under load
      */
-    MemberMemoryPlan(int maxMessageBytes) {
-        this(HeapBudget.heapBytes(), maxMessageBytes);
-    }
-
     MemberMemoryPlan(long heapBytes, int maxMessageBytes) {
         if (heapBytes < MIN_HEAP_BYTES) {
             throw new ServerStartException("the heap may grow to " + heapBytes / MIB

@@ -1,5 +1,6 @@
 package dev.pharos.server.network.http;
 
+import com.google.common.base.CharMatcher;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.List;
@@ -10,7 +11,10 @@ import java.util.Optional;
  * ineffective if other servers parsed the host differently.
  */
 final class HostHeader {
-    private static final String PUNCTUATION = "!$%&'()*+,-.:;=[]_~";
+    private static final CharMatcher VALID = CharMatcher.inRange('a', 'z')
+            .or(CharMatcher.inRange('A', 'Z'))
+            .or(CharMatcher.anyOf("0123456789!$%&'()*+,-.:;=[]_~"))
+            .precomputed();
 
     private HostHeader() {}
 
@@ -25,20 +29,9 @@ final class HostHeader {
         if (hosts.size() > 1) {
             return Optional.of("400 Bad Request");
         }
-        String host = hosts.get(0);
-        for (int i = 0; i < host.length(); i++) {
-            if (!isValid(host.charAt(i))) {
-                return Optional.of("400 Bad Request: malformed Host header");
-            }
-        }
-        return Optional.empty();
-    }
-
-    private static boolean isValid(int character) {
-        return (character >= 'a' && character <= 'z')
-                || (character >= 'A' && character <= 'Z')
-                || (character >= '0' && character <= '9')
-                || PUNCTUATION.indexOf(character) >= 0;
+        return VALID.matchesAllOf(hosts.get(0))
+                ? Optional.empty()
+                : Optional.of("400 Bad Request: malformed Host header");
     }
 
     /** The host without its port. An absolute URL in the request line takes precedence over the header. */

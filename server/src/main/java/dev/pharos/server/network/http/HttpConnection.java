@@ -41,7 +41,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles one HTTP/1.1 connection. Requests are processed one after the other: the next one starts when the previous
- * one has been read and its response sent. Owned by the event loop of the channel.
+ * one has been read and its response sent. Each is passed as an {@link HttpServerExchange} to a {@link RequestHandler},
+ * which responds immediately, later or in parts.
+ *
+ * <pre>
+ *   request head --- RequestHandler ---> ExchangeListener (parts of the body, its end, client gone)
+ *                                            |
+ *   next request <--- response ended and body read --- HttpServerExchange (complete response, or in parts)
+ * </pre>
+ *
+ * <p>Owned by the event loop of the channel. Only a complete response may be sent from other threads.
  */
 public final class HttpConnection extends ChannelDuplexHandler {
     private static final System.Logger LOG = System.getLogger(HttpConnection.class.getName());

@@ -1,5 +1,6 @@
 package dev.pharos.server.network.limits;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.Tenant;
@@ -20,7 +21,8 @@ public final class ConnectionActivity {
 
     private volatile Tenant tenant;
 
-    /** The charge for the connection itself. Guarded by {@code this}. */
+    /** The charge for the connection itself. */
+    @GuardedBy("this")
     private @Nullable Account memory;
 
     private ConnectionActivity(Tenant tenant) {

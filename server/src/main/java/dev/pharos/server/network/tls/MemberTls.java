@@ -1,5 +1,7 @@
 package dev.pharos.server.network.tls;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.server.config.MemberUrls;
@@ -18,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -53,7 +54,7 @@ public final class MemberTls implements AutoCloseable {
         this.peers = open("peer", options.security().peer(), urls.listenPeer(), urls.advertisePeer());
         for (TlsContext context : List.of(clients, peers)) {
             if (!context.refresh().firstToExpire().isEmpty()) {
-                Future<?> unused = monitor.scheduleWithFixedDelay(new FileCheck(context), 0, 1, TimeUnit.SECONDS);
+                detach(monitor.scheduleWithFixedDelay(new FileCheck(context), 0, 1, TimeUnit.SECONDS));
             }
         }
     }

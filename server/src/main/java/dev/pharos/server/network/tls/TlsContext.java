@@ -100,11 +100,6 @@ public final class TlsContext implements AutoCloseable {
                 new DefaultThreadFactory("tls-handshake-" + name, true));
     }
 
-    /** Returns a context without certificates of its own, which trusts the CAs of the JVM. */
-    public static TlsContext withoutFiles() {
-        return new TlsContext("peers", TlsFiles.NONE, TlsPolicy.DEFAULT, () -> {}, ServerLog.silent());
-    }
-
     /**
      * Creates the engine of an incoming connection. It has an {@link SSLContext} of its own, so no session can be
      * resumed: that would skip the checks, and admit certificates that are no longer trusted.

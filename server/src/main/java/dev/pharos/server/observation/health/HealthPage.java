@@ -1,15 +1,12 @@
 package dev.pharos.server.observation.health;
 
+import dev.pharos.runtime.text.JsonEscaping;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.http.RequestHead.QueryParameters;
-import dev.pharos.server.network.http.json.ProtobufJsonWriter;
 import dev.pharos.server.observation.health.MemberHealthSource.HealthCheckErrors;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,14 +64,10 @@ public final class HealthPage implements RequestHandler {
     }
 
     private static CompleteHttpResponse page(Optional<String> reason) {
-        ByteBuf body = Unpooled.buffer();
-        ByteBufUtil.writeAscii(body, "{\"health\":\"" + reason.isEmpty() + "\",\"reason\":");
-        ProtobufJsonWriter.string(reason.orElse(""), body);
-        body.writeByte('}');
-        if (reason.isEmpty()) {
-            return CompleteHttpResponse.of(200, CompleteHttpResponse.TEXT, body);
-        }
-        return CompleteHttpResponse.of(503, CompleteHttpResponse.TEXT, body.writeByte('\n'))
-                .with("X-Content-Type-Options", "nosniff");
+        String body = "{\"health\":\"" + reason.isEmpty() + "\",\"reason\":"
+                + JsonEscaping.MINIMAL.quote(reason.orElse("")) + "}";
+        return reason.isEmpty()
+                ? CompleteHttpResponse.of(200, CompleteHttpResponse.TEXT, body)
+                : CompleteHttpResponse.error(503, body);
     }
 }

@@ -5,6 +5,7 @@ import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.http.RequestHead.QueryParameters;
+import dev.pharos.server.observation.health.HealthListener.Outcome;
 import dev.pharos.server.observation.health.MemberHealthSource.HealthCheckErrors;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,10 +74,7 @@ public final class ProbeHandlers {
         return check.run()
                 .apply(member)
                 .thenApply(failure -> {
-                    listener.onCheck(
-                            type,
-                            check.name(),
-                            failure.isEmpty() ? HealthListener.Outcome.SUCCESS : HealthListener.Outcome.ERROR);
+                    listener.onCheck(type, check.name(), failure.isEmpty() ? Outcome.SUCCESS : Outcome.ERROR);
                     return new CheckResult(check.name(), failure);
                 })
                 .toCompletableFuture();
@@ -85,7 +83,7 @@ public final class ProbeHandlers {
     private static CompleteHttpResponse page(List<CheckResult> results, boolean verbose) {
         StringBuilder text = new StringBuilder();
         results.forEach(text::append);
-        if (results.stream().anyMatch(runCheck -> runCheck.failure().isPresent())) {
+        if (results.stream().anyMatch(result -> result.failure().isPresent())) {
             return CompleteHttpResponse.error(503, text.toString());
         }
         return CompleteHttpResponse.of(200, CompleteHttpResponse.TEXT, (verbose ? text.toString() : "") + "ok\n")

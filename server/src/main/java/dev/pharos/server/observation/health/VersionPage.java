@@ -15,14 +15,13 @@ public final class VersionPage implements RequestHandler {
 
     @Override
     public ExchangeListener handle(HttpServerExchange exchange) {
-        exchange.respond(
-                exchange.head().isGet()
-                        ? CompleteHttpResponse.json(
-                                200,
-                                "{\"etcdserver\":\"" + member.serverVersion() + "\",\"etcdcluster\":\""
-                                        + member.clusterVersion() + "\",\"storage\":\"" + member.storageVersion()
-                                        + "\"}")
-                        : CompleteHttpResponse.methodNotAllowed("GET"));
+        if (!exchange.head().isGet()) {
+            exchange.respond(CompleteHttpResponse.methodNotAllowed("GET"));
+            return ExchangeListener.IGNORING;
+        }
+        String versions = "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\",\"storage\":\"%s\"}"
+                .formatted(member.serverVersion(), member.clusterVersion(), member.storageVersion());
+        exchange.respond(CompleteHttpResponse.json(200, versions));
         return ExchangeListener.IGNORING;
     }
 }

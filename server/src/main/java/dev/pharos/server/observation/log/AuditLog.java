@@ -1,5 +1,7 @@
 package dev.pharos.server.observation.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pharos.runtime.budget.TokenBucket;
 import dev.pharos.server.observation.log.LogOptions.LogRotation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,21 +38,14 @@ public final class AuditLog implements AutoCloseable {
     private final LongConsumer onLost;
     private final ServerLog log;
 
-    /** By user. Guarded by {@code this}. */
+    /** By user. */
+    @GuardedBy("this")
     private final Map<String, Allowance> allowances = new HashMap<>();
 
-    /** A token bucket. */
     private static final class Allowance {
-        private double chars = LIMITED_BURST_CHARS;
-        private long refilledNanos = System.nanoTime();
+        private final TokenBucket chars =
+                new TokenBucket(LIMITED_BURST_CHARS, 1e9 / LIMITED_CHARS_PER_SECOND, System.nanoTime());
         private long skipped;
-
-        boolean isUsedUp() {
-            long now = System.nanoTime();
-            chars = Math.min(LIMITED_BURST_CHARS, chars + (now - refilledNanos) / 1e9 * LIMITED_CHARS_PER_SECOND);
-            refilledNanos = now;
-            return chars <= 0;
-        }
     }
 
     /**
@@ -62,10 +57,7 @@ public final class AuditLog implements AutoCloseable {
         this.onLost = onLost;
         this.log = log;
         LogSink sink = new ReportingSink(new RotatingFileSink(file, rotation, Clock.systemUTC(), "rw-------"));
-        Thread writer = new Thread(
-                new LogWriter(queue, List.of(sink), count -> line(Map.of("lost-records", count))), "audit-writer");
-        writer.setDaemon(true);
-        writer.start();
+        new LogWriter(queue, List.of(sink), count -> line(Map.of("lost-records", count))).start("audit-writer");
     }
 
     /** Queues a record, with the current time in front. */
@@ -82,7 +74,8 @@ public final class AuditLog implements AutoCloseable {
     public synchronized void writeLimited(String user, Map<String, Object> record) {
         boolean hasRoom = allowances.size() < MAX_LIMITED_USERS || allowances.containsKey(user);
         Allowance allowance = allowances.computeIfAbsent(hasRoom ? user : "", first -> new Allowance());
-        if (allowance.isUsedUp()) {
+        long now = System.nanoTime();
+        if (allowance.chars.available(now) <= 0) {
             allowance.skipped++;
             return;
         }
@@ -92,7 +85,7 @@ public final class AuditLog implements AutoCloseable {
             allowance.skipped = 0;
         }
         String line = line(counted);
-        allowance.chars -= line.length();
+        allowance.chars.take(line.length(), now);
         offer(line);
     }
 
@@ -136,11 +129,10 @@ public final class AuditLog implements AutoCloseable {
             try {
                 file.write(bytes, length);
             } catch (IOException failure) {
-                reportLoss(
-                        IntStream.range(0, length)
-                                .filter(at -> bytes[at] == '\n')
-                                .count(),
-                        failure.toString());
+                long lines = IntStream.range(0, length)
+                        .filter(at -> bytes[at] == '\n')
+                        .count();
+                reportLoss(lines, failure.toString());
             }
         }
 

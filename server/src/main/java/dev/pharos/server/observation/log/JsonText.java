@@ -16,10 +16,8 @@ final class JsonText {
      * object.
      */
     static void appendValue(StringBuilder out, Object value) {
-        if (value instanceof Boolean) {
+        if (value instanceof Boolean || (value instanceof Number number && Double.isFinite(number.doubleValue()))) {
             out.append(value);
-        } else if (value instanceof Number number) {
-            appendNumber(out, number);
         } else if (value instanceof Duration duration) {
             appendString(out, GoDuration.format(duration));
         } else if (value instanceof Collection<?> list) {
@@ -37,15 +35,6 @@ final class JsonText {
     static String describe(Throwable thrown) {
         String message = thrown.getMessage();
         return message == null || message.isBlank() ? thrown.getClass().getName() : message;
-    }
-
-    private static void appendNumber(StringBuilder out, Number value) {
-        double asDouble = value.doubleValue();
-        if (Double.isNaN(asDouble) || Double.isInfinite(asDouble)) {
-            appendString(out, value.toString());
-        } else {
-            out.append(value);
-        }
     }
 
     private static void appendList(StringBuilder out, Collection<?> values) {

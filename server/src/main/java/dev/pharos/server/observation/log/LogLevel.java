@@ -2,6 +2,7 @@ package dev.pharos.server.observation.log;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The levels of log entries, from lowest to highest. */
 public enum LogLevel {
@@ -22,11 +23,8 @@ public enum LogLevel {
 
     /** Finds a level by its name, ignoring case. */
     public static Optional<LogLevel> byLabel(String text) {
-        for (LogLevel level : values()) {
-            if (level.label.equalsIgnoreCase(text)) {
-                return Optional.of(level);
-            }
-        }
-        return Optional.empty();
+        return Stream.of(values())
+                .filter(level -> level.label.equalsIgnoreCase(text))
+                .findFirst();
     }
 }

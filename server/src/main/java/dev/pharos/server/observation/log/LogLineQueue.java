@@ -1,24 +1,31 @@
 package dev.pharos.server.observation.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The bounded queue of lines for the log writer. Adding a line never blocks: if the queue is full, the line is dropped
- * and counted. Thread-safe: guarded by its lock, which is never held while something blocks.
+ * and counted. Thread-safe; its lock is never held while something blocks.
  */
 final class LogLineQueue {
     private final int maxLines;
     private final long maxChars;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
+
+    @GuardedBy("this")
     private final ArrayDeque<String> lines = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private long queuedChars;
+
+    @GuardedBy("this")
     private long dropped;
+
+    @GuardedBy("this")
     private boolean writing;
+
+    @GuardedBy("this")
     private boolean closed;
 
     LogLineQueue(int maxLines, long maxChars) {
@@ -27,66 +34,50 @@ final class LogLineQueue {
     }
 
     /** Returns false if the line was dropped. */
-    boolean offer(String line) {
-        lock.lock();
-        try {
-            // A single line may have any length; otherwise a long one could never be written.
-            boolean full = lines.size() >= maxLines || (queuedChars + line.length() > maxChars && !lines.isEmpty());
-            if (full || closed) {
-                dropped++;
-                return false;
-            }
-            lines.add(line);
-            queuedChars += line.length();
-            changed.signalAll();
-            return true;
-        } finally {
-            lock.unlock();
+    synchronized boolean offer(String line) {
+        // A single line may have any length; otherwise a long one could never be written.
+        boolean full = lines.size() >= maxLines || (queuedChars + line.length() > maxChars && !lines.isEmpty());
+        if (full || closed) {
+            dropped++;
+            return false;
         }
+        lines.add(line);
+        queuedChars += line.length();
+        notifyAll();
+        return true;
     }
 
     /** Waits for lines and moves all of them to {@code target}. Returns false if the queue is closed and empty. */
-    boolean take(List<String> target) throws InterruptedException {
-        lock.lock();
-        try {
-            writing = false;
-            changed.signalAll();
-            while (lines.isEmpty() && !closed) {
-                changed.await();
-            }
-            if (lines.isEmpty()) {
-                return false;
-            }
-            writing = true;
-            target.addAll(lines);
-            lines.clear();
-            queuedChars = 0;
-            return true;
-        } finally {
-            lock.unlock();
+    synchronized boolean take(List<String> target) throws InterruptedException {
+        writing = false;
+        notifyAll();
+        while (lines.isEmpty() && !closed) {
+            wait();
         }
+        if (lines.isEmpty()) {
+            return false;
+        }
+        writing = true;
+        target.addAll(lines);
+        lines.clear();
+        queuedChars = 0;
+        return true;
     }
 
     /** Returns the number of lines dropped since the last call. */
-    long takeDropped() {
-        lock.lock();
-        try {
-            long count = dropped;
-            dropped = 0;
-            return count;
-        } finally {
-            lock.unlock();
-        }
+    synchronized long takeDropped() {
+        long count = dropped;
+        dropped = 0;
+        return count;
     }
 
     /**
      * Waits until all queued lines are written, or until the timeout. An interrupt doesn't end the wait; the thread's
      * interrupt status is set again afterwards.
      */
-    boolean awaitWritten(long timeoutNanos) {
+    synchronized boolean awaitWritten(long timeoutNanos) {
         long left = timeoutNanos;
         boolean interrupted = false;
-        lock.lock();
         try {
             while (!lines.isEmpty() || writing) {
                 if (left <= 0) {
@@ -94,7 +85,7 @@ final class LogLineQueue {
                 }
                 long start = System.nanoTime();
                 try {
-                    changed.await(left, TimeUnit.NANOSECONDS);
+                    TimeUnit.NANOSECONDS.timedWait(this, left);
                 } catch (InterruptedException e) {
                     // The last lines before an exit are worth the short wait.
                     interrupted = true;
@@ -103,20 +94,14 @@ final class LogLineQueue {
             }
             return true;
         } finally {
-            lock.unlock();
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
         }
     }
 
-    void close() {
-        lock.lock();
-        try {
-            closed = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+    synchronized void close() {
+        closed = true;
+        notifyAll();
     }
 }

@@ -10,12 +10,10 @@ import java.util.Optional;
  * @param rotation how the only file among the outputs is rotated; empty for no rotation
  */
 public record LogOptions(LogLevel level, LogFormat format, List<String> outputs, Optional<LogRotation> rotation) {
-    private static final LogOptions DEFAULT =
-            new LogOptions(LogLevel.INFO, LogFormat.JSON, List.of("default"), Optional.empty());
 
     /** The options in effect before the configuration is read. */
     public static LogOptions defaults() {
-        return DEFAULT;
+        return new LogOptions(LogLevel.INFO, LogFormat.JSON, List.of("default"), Optional.empty());
     }
 
     public LogOptions {

@@ -1,12 +1,7 @@
 package dev.pharos.server.observation.log;
 
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /** An output of the log. Owned by the writer thread, which also closes it. */
 interface LogSink extends AutoCloseable {
@@ -22,18 +17,6 @@ interface LogSink extends AutoCloseable {
      * @param closes whether to close the stream with the sink
      */
     record StreamSink(OutputStream stream, boolean closes) implements LogSink {
-        static StreamSink standardError() {
-            return new StreamSink(new FileOutputStream(FileDescriptor.err), false);
-        }
-
-        static StreamSink standardOutput() {
-            return new StreamSink(new FileOutputStream(FileDescriptor.out), false);
-        }
-
-        static StreamSink file(Path path) throws IOException {
-            OutputStream stream = Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-            return new StreamSink(stream, true);
-        }
 
         @Override
         public void write(byte[] bytes, int length) throws IOException {

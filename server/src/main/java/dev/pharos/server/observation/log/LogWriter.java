@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/** The loop of the thread {@code log-writer}: writes all queued lines to every sink, in batches. */
-final class LogWriter implements Runnable {
+/** The thread of a log, which writes all queued lines to every sink, in batches. */
+final class LogWriter {
     private static final int BATCH_BYTES = 64 << 10;
 
     private final LogLineQueue queue;
@@ -22,8 +22,13 @@ final class LogWriter implements Runnable {
         this.droppedLine = droppedLine;
     }
 
-    @Override
-    public void run() {
+    void start(String threadName) {
+        Thread thread = new Thread(this::run, threadName);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void run() {
         List<String> lines = new ArrayList<>();
         try {
             while (queue.take(lines)) {

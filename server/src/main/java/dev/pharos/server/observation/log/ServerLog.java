@@ -1,12 +1,18 @@
 package dev.pharos.server.observation.log;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
 import dev.pharos.server.observation.log.LogEntry.DisabledLogEntry;
 import dev.pharos.server.observation.log.LogEntry.LogField;
 import dev.pharos.server.observation.log.LogOptions.LogFormat;
 import dev.pharos.server.observation.log.LogSink.StreamSink;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -27,7 +33,14 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code log.info("serving peer traffic").with("address", address).write();}</pre>
  *
  * <p>Logging never waits for the reader of the output. Lines are queued up to a limit; beyond it they are dropped, and
- * their number is logged as soon as the output accepts data again.
+ * their number is logged as soon as the output accepts data again. An entry belongs to the thread that created it. The
+ * thread {@code log-writer} owns the sinks and is the only one that a blocked output can stop.
+ *
+ * <pre>
+ *  any thread ---> LogEntry (encodes) ---> LogLineQueue (bounded; drops and counts lines when full)
+ *                                              |
+ *                             log-writer ------+---> LogSink: stderr, stdout, file, rotating file
+ * </pre>
  */
 public final class ServerLog implements AutoCloseable {
     private static final int MAX_QUEUED_LINES = 8192;
@@ -47,9 +60,7 @@ public final class ServerLog implements AutoCloseable {
         this.format = format;
         this.clock = clock;
         if (!sinks.isEmpty()) {
-            Thread thread = new Thread(new LogWriter(queue, sinks, this::droppedLine), "log-writer");
-            thread.setDaemon(true);
-            thread.start();
+            new LogWriter(queue, sinks, this::droppedLine).start("log-writer");
         }
     }
 
@@ -88,13 +99,13 @@ public final class ServerLog implements AutoCloseable {
     private static LogSink sink(String output, LogOptions options, Clock clock) {
         try {
             return switch (output) {
-                case "stderr" -> StreamSink.standardError();
-                case "stdout" -> StreamSink.standardOutput();
+                case "stderr" -> new StreamSink(new FileOutputStream(FileDescriptor.err), false);
+                case "stdout" -> new StreamSink(new FileOutputStream(FileDescriptor.out), false);
                 default -> {
                     Path path = Path.of(output);
                     yield options.rotation().isPresent()
                             ? new RotatingFileSink(path, options.rotation().get(), clock)
-                            : StreamSink.file(path);
+                            : new StreamSink(Files.newOutputStream(path, CREATE, APPEND), true);
                 }
             };
         } catch (IOException e) {
@@ -162,8 +173,11 @@ public final class ServerLog implements AutoCloseable {
     }
 
     private LogLine line(LogLevel level, String message, String caller) {
-        String time = TIME.format(clock.instant().atZone(clock.getZone()));
-        return new LogLine(new LogLine.Head(level, time, caller, message), format, this::accept);
+        return new LogLine(head(level, message, caller), format, this::accept);
+    }
+
+    private LogLine.Head head(LogLevel level, String message, String caller) {
+        return new LogLine.Head(level, TIME.format(clock.instant().atZone(clock.getZone())), caller, message);
     }
 
     private void accept(LogLevel level, String line) {
@@ -182,15 +196,11 @@ public final class ServerLog implements AutoCloseable {
 
     private String droppedLine(long count) {
         StringBuilder text = new StringBuilder();
-        LogLine line = new LogLine(
-                new LogLine.Head(
-                        LogLevel.WARN,
-                        TIME.format(clock.instant().atZone(clock.getZone())),
-                        "log/ServerLog.java",
-                        "dropped log lines, the output was not read in time"),
-                format,
-                (level, encoded) -> text.append(encoded));
-        line.with("count", count).write();
+        LogLine.Head head =
+                head(LogLevel.WARN, "dropped log lines, the output was not read in time", "log/ServerLog.java");
+        new LogLine(head, format, (level, encoded) -> text.append(encoded))
+                .with("count", count)
+                .write();
         return text.toString();
     }
 

@@ -1,17 +1,13 @@
 package dev.pharos.server.observation.metrics;
 
 /** Metrics of incoming connections and their limits. etcd has no metrics for this, so the names are our own. */
-public final class ConnectionMetrics {
-    private final LabelledMetric<Gauge> open;
-    private final LabelledMetric<Gauge> limits;
-    private final LabelledMetric<Counter> refused;
-
-    ConnectionMetrics(MetricRegistry registry) {
-        open = registry.gauges("pharos_connections", "Open connections, by the kind of the remote side.", "from");
-        limits = registry.gauges("pharos_connections_limit", "Limit of open connections.", "from");
-        refused = registry.counters(
-                "pharos_connections_refused_total", "Connections refused because of the limit.", "from");
-    }
+public final class ConnectionMetrics extends MetricRegistry {
+    private final LabelledMetric<Gauge> open =
+            gauges("pharos_connections", "Open connections, by the kind of the remote side.", "from");
+    private final LabelledMetric<Gauge> limits =
+            gauges("pharos_connections_limit", "Limit of open connections.", "from");
+    private final LabelledMetric<Counter> refused =
+            counters("pharos_connections_refused_total", "Connections refused because of the limit.", "from");
 
     /** The metrics of the connections from one kind of peer, such as clients. */
     public record ConnectionCounts(Gauge open, Gauge limit, Counter refused) {}

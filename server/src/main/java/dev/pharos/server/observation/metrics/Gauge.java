@@ -22,14 +22,6 @@ public final class Gauge implements Instrument {
         stored.addAndGet(amount);
     }
 
-    void increment() {
-        stored.incrementAndGet();
-    }
-
-    void decrement() {
-        stored.decrementAndGet();
-    }
-
     /** Reads the value from a source from now on. The source must be fast and must not block. */
     public void setSource(LongSupplier newSource) {
         source = newSource;

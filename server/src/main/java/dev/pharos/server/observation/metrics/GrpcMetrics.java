@@ -293,8 +293,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
         }
 
         void count(Metadata headers) {
-            String version = headers.get(VERSION);
-            counter(version).increment();
+            counter(headers.get(VERSION)).increment();
         }
 
         private Counter counter(@Nullable String version) {

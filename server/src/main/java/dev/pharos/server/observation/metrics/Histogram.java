@@ -4,6 +4,7 @@ import dev.pharos.server.observation.metrics.MetricRegistry.SampleWriter;
 import java.util.Arrays;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /**
  * A histogram of values. Thread-safe. A scrape during an observation may see the new count before the new sum; the
@@ -19,10 +20,7 @@ public final class Histogram implements Instrument {
 
     Histogram(Buckets buckets) {
         this.buckets = buckets;
-        this.counts = new LongAdder[buckets.count()];
-        for (int i = 0; i < counts.length; i++) {
-            counts[i] = new LongAdder();
-        }
+        this.counts = Stream.generate(LongAdder::new).limit(buckets.count()).toArray(LongAdder[]::new);
     }
 
     /** Records a value in the histogram's unit. */
@@ -42,11 +40,7 @@ public final class Histogram implements Instrument {
     }
 
     public long count() {
-        long count = 0;
-        for (LongAdder bucket : counts) {
-            count += bucket.sum();
-        }
-        return count;
+        return Arrays.stream(counts).mapToLong(LongAdder::sum).sum();
     }
 
     public double sum() {

@@ -3,42 +3,31 @@ package dev.pharos.server.observation.metrics;
 import dev.pharos.server.observation.metrics.Histogram.Buckets;
 
 /** Metrics of the traffic between members. The labels are member IDs in hexadecimal. */
-public final class NetworkMetrics {
-    private final LabelledMetric<Counter> sentBytes;
-    private final LabelledMetric<Counter> sentFailures;
-    private final LabelledMetric<Counter> receivedBytes;
-    private final LabelledMetric<Counter> receivedFailures;
-    private final LabelledMetric<Histogram> roundTrips;
-    private final LabelledMetric<Gauge> known;
-    private final LabelledMetric<Gauge> active;
-    private final LabelledMetric<Counter> disconnected;
-    private final Direction sending;
-    private final Direction receiving;
-
-    NetworkMetrics(MetricRegistry registry) {
-        sentBytes = registry.counters("etcd_network_peer_sent_bytes_total", "Bytes sent to a member.", "To");
-        sentFailures =
-                registry.counters("etcd_network_peer_sent_failures_total", "Failures to send to a member.", "To");
-        receivedBytes =
-                registry.counters("etcd_network_peer_received_bytes_total", "Bytes received from a member.", "From");
-        receivedFailures = registry.counters(
-                "etcd_network_peer_received_failures_total", "Failures to receive from a member.", "From");
-        roundTrips = registry.histograms(
-                "etcd_network_peer_round_trip_time_seconds",
-                "Round-trip time of probes to a member.",
-                Buckets.exponential(0.0001, 2, 16),
-                "To");
-        known = registry.gauges(
-                "etcd_network_known_peers",
-                "1 for each member, this one included; 0 for those removed.",
-                "Local",
-                "Remote");
-        active = registry.gauges("etcd_network_active_peers", "1 for each connected member.", "Local", "Remote");
-        disconnected = registry.counters(
-                "etcd_network_disconnected_peers_total", "Lost connections to a member.", "Local", "Remote");
-        sending = new Direction(registry, "send", "To");
-        receiving = new Direction(registry, "receive", "From");
-    }
+public final class NetworkMetrics extends MetricRegistry {
+    private final LabelledMetric<Counter> sentBytes =
+            counters("etcd_network_peer_sent_bytes_total", "Bytes sent to a member.", "To");
+    private final LabelledMetric<Counter> sentFailures =
+            counters("etcd_network_peer_sent_failures_total", "Failures to send to a member.", "To");
+    private final LabelledMetric<Counter> receivedBytes =
+            counters("etcd_network_peer_received_bytes_total", "Bytes received from a member.", "From");
+    private final LabelledMetric<Counter> receivedFailures =
+            counters("etcd_network_peer_received_failures_total", "Failures to receive from a member.", "From");
+    private final LabelledMetric<Histogram> roundTrips = histograms(
+            "etcd_network_peer_round_trip_time_seconds",
+            "Round-trip time of probes to a member.",
+            Buckets.exponential(0.0001, 2, 16),
+            "To");
+    private final LabelledMetric<Gauge> known = gauges(
+            "etcd_network_known_peers",
+            "1 for each member, this one included; 0 for those removed.",
+            "Local",
+            "Remote");
+    private final LabelledMetric<Gauge> active =
+            gauges("etcd_network_active_peers", "1 for each connected member.", "Local", "Remote");
+    private final LabelledMetric<Counter> disconnected =
+            counters("etcd_network_disconnected_peers_total", "Lost connections to a member.", "Local", "Remote");
+    private final Direction sending = new Direction("send", "To");
+    private final Direction receiving = new Direction("receive", "From");
 
     /** Returns the series of one peer, and creates those that don't exist yet. */
     public Peer peer(long member) {
@@ -97,22 +86,19 @@ public final class NetworkMetrics {
     /** Snapshot transfers: running, succeeded and failed ones, and their duration in seconds. */
     public record SnapshotTransfers(Gauge inflight, Counter successes, Counter failures, Histogram duration) {}
 
-    private static final class Direction {
+    private final class Direction {
         private final LabelledMetric<Gauge> inflights;
         private final LabelledMetric<Counter> successes;
         private final LabelledMetric<Counter> failures;
         private final LabelledMetric<Histogram> durations;
 
-        Direction(MetricRegistry registry, String verb, String label) {
+        Direction(String verb, String label) {
             String prefix = "etcd_network_snapshot_" + verb;
-            inflights = registry.gauges(prefix + "_inflights_total", "Snapshot transfers in progress.", label);
-            successes = registry.counters(prefix + "_success", "Successful snapshot transfers.", label);
-            failures = registry.counters(prefix + "_failures", "Failed snapshot transfers.", label);
-            durations = registry.histograms(
-                    prefix + "_total_duration_seconds",
-                    "Duration of snapshot transfers.",
-                    StandardBuckets.TRANSFER,
-                    label);
+            inflights = gauges(prefix + "_inflights_total", "Snapshot transfers in progress.", label);
+            successes = counters(prefix + "_success", "Successful snapshot transfers.", label);
+            failures = counters(prefix + "_failures", "Failed snapshot transfers.", label);
+            durations = histograms(
+                    prefix + "_total_duration_seconds", "Duration of snapshot transfers.", TRANSFER_BUCKETS, label);
         }
 
         SnapshotTransfers with(String member) {

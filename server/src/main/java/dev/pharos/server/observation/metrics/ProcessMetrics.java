@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.regex.Matcher;
@@ -15,61 +13,46 @@ import java.util.regex.Pattern;
  * Metrics of the process, read from {@code /proc} at each scrape. On systems without {@code /proc}, the metrics that
  * need it are left out.
  */
-final class ProcessMetrics {
-    private static final Path SELF = Path.of("/proc/self");
+final class ProcessMetrics extends MetricRegistry {
     private static final double BYTES_PER_KIB = 1024;
     private static final double UNLIMITED = Math.pow(2, 64);
 
     private final Path proc;
 
+    /** @param proc the directory of the process, such as {@code /proc/self} */
     ProcessMetrics(Path proc) {
         this.proc = proc;
-    }
-
-    static void register(MetricRegistry registry) {
-        new ProcessMetrics(SELF).registerIn(registry);
-    }
-
-    private void registerIn(MetricRegistry registry) {
-        registry.counterFrom(
-                "process_cpu_seconds_total", "Seconds of processor time used.", ProcessMetrics::cpuSeconds);
-        registry.gaugeFrom(
+        counterFrom("process_cpu_seconds_total", "Seconds of processor time used.", ProcessMetrics::cpuSeconds);
+        gaugeFrom(
                 "process_start_time_seconds", "Unix time at which the process started.", ProcessMetrics::startSeconds);
-        registry.gaugeFrom("process_resident_memory_bytes", "Resident memory in bytes.", () -> status("VmRSS"));
-        registry.gaugeFrom("process_virtual_memory_bytes", "Virtual memory in bytes.", () -> status("VmSize"));
-        registry.gaugeFrom(
+        gaugeFrom("process_resident_memory_bytes", "Resident memory in bytes.", () -> status("VmRSS"));
+        gaugeFrom("process_virtual_memory_bytes", "Virtual memory in bytes.", () -> status("VmSize"));
+        gaugeFrom(
                 "process_virtual_memory_max_bytes",
                 "Limit of virtual memory in bytes.",
                 () -> limit("Max address space"));
-        registry.gaugeFrom("go_threads", "Threads of the process.", () -> number("status", "^Threads:\\s+(\\d+)$"));
-        registry.counterFrom(
-                "process_network_receive_bytes_total", "Bytes received over IP.", () -> octets("InOctets"));
-        registry.counterFrom("process_network_transmit_bytes_total", "Bytes sent over IP.", () -> octets("OutOctets"));
-        registry.gaugeFrom("process_open_fds", "Open file descriptors.", this::openFiles);
-        registry.gaugeFrom("process_max_fds", "Limit of open file descriptors.", () -> limit("Max open files"));
-        registry.gaugeFrom("os_fd_used", "Open file descriptors.", this::openFiles);
-        registry.gaugeFrom("os_fd_limit", "Limit of open file descriptors.", () -> limit("Max open files"));
+        gaugeFrom("go_threads", "Threads of the process.", () -> number("status", "^Threads:\\s+(\\d+)$"));
+        counterFrom("process_network_receive_bytes_total", "Bytes received over IP.", () -> octets("InOctets"));
+        counterFrom("process_network_transmit_bytes_total", "Bytes sent over IP.", () -> octets("OutOctets"));
+        gaugeFrom("process_open_fds", "Open file descriptors.", this::openFiles);
+        gaugeFrom("process_max_fds", "Limit of open file descriptors.", () -> limit("Max open files"));
+        gaugeFrom("os_fd_used", "Open file descriptors.", this::openFiles);
+        gaugeFrom("os_fd_limit", "Limit of open file descriptors.", () -> limit("Max open files"));
     }
 
     private static OptionalDouble cpuSeconds() {
         return ProcessHandle.current()
                 .info()
                 .totalCpuDuration()
-                .map(ProcessMetrics::seconds)
-                .map(OptionalDouble::of)
+                .map(used -> OptionalDouble.of(used.toMillis() / 1e3))
                 .orElseGet(OptionalDouble::empty);
-    }
-
-    private static double seconds(Duration duration) {
-        return duration.toMillis() / 1e3;
     }
 
     private static OptionalDouble startSeconds() {
         return ProcessHandle.current()
                 .info()
                 .startInstant()
-                .map(Instant::toEpochMilli)
-                .map(millis -> OptionalDouble.of(millis / 1e3))
+                .map(start -> OptionalDouble.of(start.toEpochMilli() / 1e3))
                 .orElseGet(OptionalDouble::empty);
     }
 

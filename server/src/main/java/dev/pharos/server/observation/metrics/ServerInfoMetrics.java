@@ -1,5 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.runtime.process.BuildInfo;
 import java.util.HashSet;
@@ -7,46 +8,38 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Metrics of the server's identity, version, feature gates and alarms. */
-public final class ServerInfoMetrics {
-    /** Size limit of the store in bytes. */
-    public final Gauge quotaBackendBytes;
+public final class ServerInfoMetrics extends MetricRegistry {
+    public final Gauge quotaBackendBytes =
+            gauge("etcd_server_quota_backend_bytes", "Size limit of the store in bytes.");
+    public final Gauge keyMemory = gauge("pharos_key_memory_bytes", "Heap that the key index and the leases use.");
+    public final Gauge keyMemoryLimit = gauge("pharos_key_memory_limit_bytes", "Heap that they may use.");
+    public final Gauge authRevision = gauge("etcd_debugging_auth_revision", "Revision of the authentication store.");
+    private final LabelledMetric<Gauge> memory =
+            gauges("pharos_memory_bytes", "Heap that a part of the memory plan uses.", "part");
+    private final LabelledMetric<Gauge> memoryLimits =
+            gauges("pharos_memory_limit_bytes", "Heap that the part may use.", "part");
+    private final LabelledMetric<Gauge> versions =
+            gauges("etcd_server_version", "1 for the version of this server.", "server_version");
+    private final LabelledMetric<Gauge> ids =
+            gauges("etcd_server_id", "1 for the ID of this member, in hexadecimal.", "server_id");
+    private final LabelledMetric<Gauge> clusterVersions =
+            gauges("etcd_cluster_version", "1 for the cluster version, which all members support.", "cluster_version");
+    private final LabelledMetric<Gauge> features =
+            gauges("etcd_server_feature_enabled", "1 for each enabled feature gate.", "name", "stage");
+    private final LabelledMetric<Gauge> alarms =
+            gauges("etcd_debugging_server_alarms", "1 for each raised alarm.", "server_id", "alarm_type");
 
-    /** The heap that keys and leases use, and may use. */
-    public final Gauge keyMemory;
-
-    public final Gauge keyMemoryLimit;
-    public final Gauge authRevision;
-
-    private final LabelledMetric<Gauge> memory;
-    private final LabelledMetric<Gauge> memoryLimits;
-    private final LabelledMetric<Gauge> versions;
-    private final LabelledMetric<Gauge> ids;
-    private final LabelledMetric<Gauge> clusterVersions;
-    private final LabelledMetric<Gauge> features;
-    private final LabelledMetric<Gauge> alarms;
-
-    /** Guarded by this, like the next field. */
+    @GuardedBy("this")
     private @Nullable String clusterVersion;
 
+    @GuardedBy("this")
     private final Set<Alarm> raised = new HashSet<>();
 
-    ServerInfoMetrics(MetricRegistry registry) {
-        quotaBackendBytes = registry.gauge("etcd_server_quota_backend_bytes", "Size limit of the store in bytes.");
-        keyMemory = registry.gauge("pharos_key_memory_bytes", "Heap that the key index and the leases use.");
-        keyMemoryLimit = registry.gauge("pharos_key_memory_limit_bytes", "Heap that they may use.");
-        memory = registry.gauges("pharos_memory_bytes", "Heap that a part of the memory plan uses.", "part");
-        memoryLimits = registry.gauges("pharos_memory_limit_bytes", "Heap that the part may use.", "part");
-        authRevision = registry.gauge("etcd_debugging_auth_revision", "Revision of the authentication store.");
-        versions = registry.gauges("etcd_server_version", "1 for the version of this server.", "server_version");
-        ids = registry.gauges("etcd_server_id", "1 for the ID of this member, in hexadecimal.", "server_id");
-        clusterVersions = registry.gauges(
-                "etcd_cluster_version", "1 for the cluster version, which all members support.", "cluster_version");
-        features = registry.gauges("etcd_server_feature_enabled", "1 for each enabled feature gate.", "name", "stage");
-        alarms = registry.gauges("etcd_debugging_server_alarms", "1 for each raised alarm.", "server_id", "alarm_type");
-        registry.gauges("pharos_build_info", "1 for the release of Pharos.", "version", "commit")
+    ServerInfoMetrics() {
+        gauges("pharos_build_info", "1 for the release of Pharos.", "version", "commit")
                 .with(BuildInfo.current().version(), BuildInfo.current().commit())
                 .set(1);
-        registry.gauges("etcd_server_go_version", "1 for the version of the runtime.", "server_go_version")
+        gauges("etcd_server_go_version", "1 for the version of the runtime.", "server_go_version")
                 .with("java" + System.getProperty("java.version", ""))
                 .set(1);
     }
@@ -76,14 +69,9 @@ public final class ServerInfoMetrics {
         clusterVersions.with(version).set(1);
     }
 
-    /** Records an enabled feature gate. The stage is {@code ALPHA}, {@code BETA} or empty. */
-    public void featureOn(String name, String stage) {
-        features.with(name, stage).set(1);
-    }
-
-    /** Records a disabled feature gate. */
-    public void featureOff(String name, String stage) {
-        features.with(name, stage).set(0);
+    /** Returns the series of a feature gate. The stage is {@code ALPHA}, {@code BETA} or empty. */
+    public Gauge feature(String name, String stage) {
+        return features.with(name, stage);
     }
 
     /** An alarm of a member; the kind is {@code NOSPACE} or {@code CORRUPT}. */

@@ -6,24 +6,30 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 
-/** All metrics of one server, in one group per subject. Thread-safe. */
+/**
+ * All metrics of one server, in one group per subject. Thread-safe.
+ *
+ * <p>Groups expose their instruments as final fields, because an accessor for each would double the code. Counters and
+ * histograms are updated where the event happens; gauges are set, or read from a source that the server provides at
+ * startup. The {@link PlaceholderMetrics} stay 0.
+ */
 public final class ServerMetrics {
-
     private final MetricRegistry registry = new MetricRegistry();
-    private final ServerInfoMetrics identity = new ServerInfoMetrics(registry);
-    private final RaftMetrics raft = new RaftMetrics(registry);
-    private final RequestMetrics requests = new RequestMetrics(registry);
-    private final MvccMetrics mvcc = new MvccMetrics(registry);
-    private final DiskMetrics disk = new DiskMetrics(registry);
-    private final LeaseMetrics leases = new LeaseMetrics(registry);
-    private final WatchMetrics watches = new WatchMetrics(registry);
-    private final NetworkMetrics network = new NetworkMetrics(registry);
-    private final ConnectionMetrics connections = new ConnectionMetrics(registry);
-    private final SecurityMetrics security = new SecurityMetrics(registry);
-    private final HealthMetrics health = new HealthMetrics(registry);
-    private final V2Metrics v2 = new V2Metrics(registry);
-    private final RegistryMetrics registries = new RegistryMetrics(registry);
+    private final ServerInfoMetrics serverInfo = registry.include(new ServerInfoMetrics());
+    private final RaftMetrics raft = registry.include(new RaftMetrics());
+    private final RequestMetrics requests = registry.include(new RequestMetrics());
+    private final MvccMetrics mvcc = registry.include(new MvccMetrics());
+    private final DiskMetrics disk = registry.include(new DiskMetrics());
+    private final LeaseMetrics leases = registry.include(new LeaseMetrics());
+    private final WatchMetrics watches = registry.include(new WatchMetrics());
+    private final NetworkMetrics network = registry.include(new NetworkMetrics());
+    private final ConnectionMetrics connections = registry.include(new ConnectionMetrics());
+    private final SecurityMetrics security = registry.include(new SecurityMetrics());
+    private final HealthMetrics health = registry.include(new HealthMetrics());
+    private final V2Metrics v2 = registry.include(new V2Metrics());
+    private final RegistryMetrics registries = registry.include(new RegistryMetrics());
     private final GrpcMetrics grpc;
     private volatile Runnable beforeScrape = () -> {};
     private final Gauge scrapesInFlight;
@@ -40,13 +46,13 @@ public final class ServerMetrics {
         scrapesSucceeded = scrapes.with("200");
         scrapesFailed = scrapes.with("500");
         scrapes.with("503");
-        ProcessMetrics.register(registry);
-        RuntimeMetrics.register(registry);
-        PlaceholderMetrics.register(registry);
+        registry.include(new ProcessMetrics(Path.of("/proc/self")));
+        registry.include(new RuntimeMetrics());
+        registry.include(new PlaceholderMetrics());
     }
 
     public ServerInfoMetrics serverInfo() {
-        return identity;
+        return serverInfo;
     }
 
     public RaftMetrics raft() {
@@ -123,7 +129,7 @@ public final class ServerMetrics {
      * some hundred kilobytes, because the number of series per metric is limited.
      */
     public void write(OutputStream out) {
-        scrapesInFlight.increment();
+        scrapesInFlight.add(1);
         try {
             out.write(text().getBytes(StandardCharsets.UTF_8));
             out.flush();
@@ -132,7 +138,7 @@ public final class ServerMetrics {
             scrapesFailed.increment();
             throw new UncheckedIOException("cannot write the metrics", e);
         } finally {
-            scrapesInFlight.decrement();
+            scrapesInFlight.add(-1);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.server.observation.usage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -37,9 +38,10 @@ public final class TrafficMeter {
             .limit(Math.min(16, 2 * Runtime.getRuntime().availableProcessors()))
             .toArray(Stripe[]::new);
 
-    /** Guarded by {@code this}, like the next field. */
+    @GuardedBy("this")
     private final Periods minute;
 
+    @GuardedBy("this")
     private final Periods hour;
 
     private final Runnable onRefusal;
@@ -69,6 +71,7 @@ public final class TrafficMeter {
         }
     }
 
+    @GuardedBy("this")
     private void collect() {
         for (Stripe stripe : stripes) {
             UsageTable counted = stripe.take();

@@ -12,6 +12,7 @@ import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
@@ -56,11 +57,11 @@ public final class ApplyMetricsRecorder implements ApplyListener {
     private void count(CommandKind kind, InternalRaftRequest request) {
         switch (kind) {
             case PUT -> {
+                PutRequest put = request.getPut();
                 metrics.mvcc().puts.increment();
                 metrics.mvcc()
                         .putBytes
-                        .add(request.getPut().getKey().size()
-                                + (long) request.getPut().getValue().size());
+                        .add(put.getKey().size() + (long) put.getValue().size());
             }
             case DELETE_RANGE -> metrics.mvcc().deletes.increment();
             case TXN -> metrics.mvcc().txns.increment();
@@ -84,12 +85,11 @@ public final class ApplyMetricsRecorder implements ApplyListener {
             // Each of many writes may have proposed it.
             if (!alarm.equals(lastRaised)) {
                 lastRaised = alarm;
+                String effect = request.getAlarm() == AlarmType.NOSPACE
+                        ? "puts and new leases are refused; delete keys and compact, or raise the quota"
+                        : "requests for keys are refused until the alarm is disarmed";
                 describe(log.warn("alarm raised"), request)
-                        .with(
-                                "effect",
-                                request.getAlarm() == AlarmType.NOSPACE
-                                        ? "puts and new leases are refused; delete keys and compact, or raise the quota"
-                                        : "requests for keys are refused until the alarm is disarmed")
+                        .with("effect", effect)
                         .write();
             }
         } else if (request.getAction() == AlarmAction.DEACTIVATE) {

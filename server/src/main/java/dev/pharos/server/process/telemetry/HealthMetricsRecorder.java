@@ -2,7 +2,6 @@ package dev.pharos.server.process.telemetry;
 
 import dev.pharos.server.observation.health.HealthListener;
 import dev.pharos.server.observation.metrics.HealthMetrics;
-import dev.pharos.server.observation.metrics.HealthMetrics.Probe;
 
 /** Counts the results of health checks. */
 public record HealthMetricsRecorder(HealthMetrics metrics) implements HealthListener {
@@ -17,11 +16,8 @@ public record HealthMetricsRecorder(HealthMetrics metrics) implements HealthList
 
     @Override
     public void onCheck(String type, String name, Outcome outcome) {
-        metrics.checked(
-                type.equals("livez") ? Probe.LIVEZ : Probe.READYZ,
-                name,
-                outcome == Outcome.SUCCESS
-                        ? dev.pharos.server.observation.metrics.RequestMetrics.CallOutcome.SUCCESS
-                        : dev.pharos.server.observation.metrics.RequestMetrics.CallOutcome.FAILURE);
+        boolean isSuccess = outcome == Outcome.SUCCESS;
+        metrics.states.with(type, name).set(isSuccess ? 1 : 0);
+        metrics.checks.with(type, name, isSuccess ? "success" : "error").increment();
     }
 }

@@ -17,7 +17,6 @@ import dev.pharos.kvstore.v2store.V2Event.Action;
 import dev.pharos.kvstore.v2store.V2Listing.Scope;
 import dev.pharos.kvstore.v2store.V2Statistics;
 import dev.pharos.kvstore.watch.WatchHub.WatchMetricsListener;
-import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.server.config.FeatureGates.FeatureGate;
 import dev.pharos.server.config.SecurityOptions;
@@ -27,7 +26,9 @@ import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.MvccMetrics;
+import dev.pharos.server.observation.metrics.RaftMetrics;
 import dev.pharos.server.observation.metrics.RequestMetrics.Times;
+import dev.pharos.server.observation.metrics.ServerInfoMetrics;
 import dev.pharos.server.observation.metrics.ServerInfoMetrics.Alarm;
 import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.server.observation.metrics.V2Metrics;
@@ -35,7 +36,6 @@ import dev.pharos.wire.value.KeyRange;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,9 +51,9 @@ public final class MetricsBindings {
     private MetricsBindings() {}
 
     public static void bind(ServerMetrics metrics, MemberContext member, ComponentOptions options) {
-        bindRaft(metrics, member);
+        bindRaft(metrics.raft(), member);
         bindStore(metrics, member::store);
-        bindServerInfo(metrics, member, options.options());
+        bindServerInfo(metrics.serverInfo(), member, options.options());
         LeaseStore leases = member.applied().leases();
         metrics.leases().count.setSource(leases::size);
         metrics.leases().withoutKeys.setSource(leases::countWithoutKeys);
@@ -155,17 +155,13 @@ public final class MetricsBindings {
         };
     }
 
-    private static void bindRaft(ServerMetrics metrics, MemberContext member) {
-        metrics.raft().hasLeader.setSource(() -> member.status().leader() != 0 ? 1 : 0);
-        metrics.raft().isLeader.setSource(() -> member.status().role() == RoleName.LEADER ? 1 : 0);
-        metrics.raft().isLearner.setSource(() -> isLearner(member.status(), member.memberId()));
-        metrics.raft().proposalsCommitted.setSource(() -> member.status().committed());
-        metrics.raft().proposalsApplied.setSource(() -> member.status().applied());
-        metrics.raft().proposalsPending.setSource(() -> member.proposer().pending());
-    }
-
-    private static long isLearner(RaftStatus status, long id) {
-        return status.membership().isLearner(id) ? 1 : 0;
+    private static void bindRaft(RaftMetrics metrics, MemberContext member) {
+        metrics.hasLeader.setSource(() -> member.status().leader() != 0 ? 1 : 0);
+        metrics.isLeader.setSource(() -> member.status().role() == RoleName.LEADER ? 1 : 0);
+        metrics.isLearner.setSource(() -> member.status().membership().isLearner(member.memberId()) ? 1 : 0);
+        metrics.proposalsCommitted.setSource(() -> member.status().committed());
+        metrics.proposalsApplied.setSource(() -> member.status().applied());
+        metrics.proposalsPending.setSource(() -> member.proposer().pending());
     }
 
     private static void bindStore(ServerMetrics metrics, Supplier<MvccStore> store) {
@@ -188,32 +184,20 @@ public final class MetricsBindings {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private static void bindServerInfo(ServerMetrics metrics, MemberContext member, ServerOptions options) {
-        metrics.serverInfo().version(EtcdVersions.SERVER);
-        metrics.serverInfo().memberId(member.memberId());
-        metrics.serverInfo().authRevision.setSource(() -> member.auth().revision());
-        alarms(member.applied().alarms()).forEach(metrics.serverInfo()::alarmRaised);
-        metrics.serverInfo()
-                .quotaBackendBytes
-                .set(options.storage().quotaBytes().orElse(0));
+    private static void bindServerInfo(ServerInfoMetrics metrics, MemberContext member, ServerOptions options) {
+        metrics.version(EtcdVersions.SERVER);
+        metrics.memberId(member.memberId());
+        metrics.authRevision.setSource(() -> member.auth().revision());
+        alarms(member.applied().alarms()).forEach(metrics::alarmRaised);
+        metrics.quotaBackendBytes.set(options.storage().quotaBytes().orElse(0));
         for (FeatureGate gate : FeatureGate.values()) {
-            String stage = gate.stage().name().toUpperCase(Locale.ROOT);
-            if (options.gates().isEnabled(gate)) {
-                metrics.serverInfo().featureOn(gate.label(), stage);
-            } else {
-                metrics.serverInfo().featureOff(gate.label(), stage);
-            }
+            metrics.feature(gate.label(), gate.stage().name())
+                    .set(options.gates().isEnabled(gate) ? 1 : 0);
         }
     }
 
     /** Records metrics of compactions. */
-    private static final class CompactionMetricsRecorder implements CompactionListener {
-        private final MvccMetrics metrics;
-
-        CompactionMetricsRecorder(MvccMetrics metrics) {
-            this.metrics = metrics;
-        }
-
+    private record CompactionMetricsRecorder(MvccMetrics metrics) implements CompactionListener {
         @Override
         public void batch(long nanos, long removedRevisions) {
             metrics.compactionPause.observeNanosAsMillis(nanos);

@@ -40,7 +40,7 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
 
     private final ReentrantLock counting = new ReentrantLock();
 
-    /** Guarded by the lock, like the next field. */
+    /** Guarded by {@link #counting}, like the next field. Error Prone can't verify that through tryLock and lambdas. */
     private final List<RegistryCensus> censuses;
 
     private long nextCountNanos = System.nanoTime();

@@ -32,6 +32,7 @@ import dev.pharos.wire.proto.pharospb.TurnRequest;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.stub.AbstractStub;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -47,8 +48,7 @@ final class GrpcWorkload {
 
     GrpcWorkload(ManagedChannel channel) {
         this.channel = channel;
-        this.keys =
-                KVGrpc.newBlockingStub(channel).withWaitForReady().withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        this.keys = withDeadline(KVGrpc.newBlockingStub(channel)).withWaitForReady();
     }
 
     void run() {
@@ -63,12 +63,12 @@ final class GrpcWorkload {
         keys.txn(transaction());
         keys.compact(CompactionRequest.newBuilder().setRevision(revision).build());
         keys.deleteRange(DeleteRangeRequest.newBuilder().setKey(KEY).build());
-        ClusterGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .memberList(MemberListRequest.getDefaultInstance());
-        MaintenanceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .status(StatusRequest.getDefaultInstance());
+        withDeadline(ClusterGrpc.newBlockingStub(channel)).memberList(MemberListRequest.getDefaultInstance());
+        withDeadline(MaintenanceGrpc.newBlockingStub(channel)).status(StatusRequest.getDefaultInstance());
+    }
+
+    private static <S extends AbstractStub<S>> S withDeadline(S stub) {
+        return stub.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private static PutRequest put(String value) {
@@ -98,9 +98,8 @@ final class GrpcWorkload {
 
     private void useWatch() {
         FirstResponse<WatchResponse> responses = new FirstResponse<>();
-        StreamObserver<WatchRequest> requests = WatchGrpc.newStub(channel)
-                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .watch(responses);
+        StreamObserver<WatchRequest> requests =
+                withDeadline(WatchGrpc.newStub(channel)).watch(responses);
         requests.onNext(WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY).setStartRevision(1))
                 .build());
@@ -109,15 +108,13 @@ final class GrpcWorkload {
     }
 
     private void useLeases() {
-        LeaseGrpc.LeaseBlockingStub leases =
-                LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        LeaseGrpc.LeaseBlockingStub leases = withDeadline(LeaseGrpc.newBlockingStub(channel));
         long id = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build())
                 .getID();
         keys.put(put("leased").toBuilder().setLease(id).build());
         FirstResponse<LeaseKeepAliveResponse> responses = new FirstResponse<>();
-        StreamObserver<LeaseKeepAliveRequest> requests = LeaseGrpc.newStub(channel)
-                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .leaseKeepAlive(responses);
+        StreamObserver<LeaseKeepAliveRequest> requests =
+                withDeadline(LeaseGrpc.newStub(channel)).leaseKeepAlive(responses);
         requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
         responses.await();
         requests.onCompleted();
@@ -144,9 +141,8 @@ final class GrpcWorkload {
                 .setCreateRevision(keys.txn(entry.build()).getHeader().getRevision())
                 .build();
         FirstResponse<AnswerBatch> answers = new FirstResponse<>();
-        StreamObserver<CallBatch> calls = CallsGrpc.newStub(channel)
-                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .multiplex(answers);
+        StreamObserver<CallBatch> calls =
+                withDeadline(CallsGrpc.newStub(channel)).multiplex(answers);
         calls.onNext(CallBatch.newBuilder()
                 .addCalls(carried(1, TurnsGrpc.getAwaitTurnMethod(), turn))
                 .addCalls(carried(

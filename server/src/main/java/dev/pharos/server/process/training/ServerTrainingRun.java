@@ -14,6 +14,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,7 +34,9 @@ public final class ServerTrainingRun {
      * @param arguments the temporary directory, which the caller deletes
      */
     public static void main(String[] arguments) throws IOException {
-        limitTime();
+        // The start of the real server waits for the training run.
+        CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run)
+                .execute(() -> Runtime.getRuntime().halt(1));
         int clientPort = freePort();
         int peerPort = freePort();
         String clientUrl = "http://127.0.0.1:" + clientPort;
@@ -47,22 +50,6 @@ public final class ServerTrainingRun {
                 "--initial-advertise-peer-urls=" + peerUrl,
                 "--initial-cluster=training=" + peerUrl);
         Runtime.getRuntime().exit(makeCalls(clientPort, clientUrl) ? 0 : 1);
-    }
-
-    /** Limits the duration, because the start of the real server waits for the training run. */
-    private static void limitTime() {
-        Thread limit = new Thread(
-                () -> {
-                    try {
-                        TimeUnit.SECONDS.sleep(TIMEOUT_SECONDS);
-                        Runtime.getRuntime().halt(1);
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                },
-                "training-limit");
-        limit.setDaemon(true);
-        limit.start();
     }
 
     private static void start(String... arguments) {
@@ -99,16 +86,10 @@ public final class ServerTrainingRun {
      * Makes the HTTP requests that probes, browsers and clients of the v2 API use. Responses are read but not checked,
      * and failed requests are ignored.
      */
-    private static final class HttpWorkload {
+    private record HttpWorkload(String url) {
         private static final int TIMEOUT_MILLIS = 20_000;
         // {"key": "training"} with the key in Base64.
         private static final String RANGE = "{\"key\": \"dHJhaW5pbmc=\"}";
-
-        private final String url;
-
-        HttpWorkload(String url) {
-            this.url = url;
-        }
 
         void run() {
             for (String path : List.of("/health", "/version", "/metrics", "/readyz")) {

@@ -16,7 +16,7 @@ import dev.pharos.server.config.ConfigReader;
 import dev.pharos.server.config.ConfigResult;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
-import dev.pharos.server.network.tls.TlsContext;
+import dev.pharos.server.network.tls.TestTls;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.internal.SrvResolver;
 import java.io.IOException;
@@ -38,7 +38,7 @@ class BootstrapTest {
     private static final long CLUSTER = 0xabcL;
     private static final String OWN = "http://127.0.0.1:1";
 
-    private final PeerClient client = new PeerClient(Duration.ofSeconds(10), TlsContext.withoutFiles());
+    private final PeerClient client = new PeerClient(Duration.ofSeconds(10), TestTls.withoutFiles());
     private HttpServer peer;
     private String peerUrl;
     private volatile List<ClusterMember> knownMembers = List.of();

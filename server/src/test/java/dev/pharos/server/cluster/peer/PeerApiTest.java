@@ -10,7 +10,7 @@ import dev.pharos.server.cluster.peer.PeerClient.PeerRejectedException;
 import dev.pharos.server.cluster.peer.PeerClient.PeerUnreachableException;
 import dev.pharos.server.cluster.peer.PeerClient.RemoteCluster;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.network.tls.TlsContext;
+import dev.pharos.server.network.tls.TestTls;
 import dev.pharos.wire.proto.etcdserverpb.HashKVRequest;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
@@ -43,7 +43,7 @@ class PeerApiTest {
     @BeforeAll
     static void start() throws Exception {
         cluster = LocalCluster.start(folder);
-        client = new PeerClient(Duration.ofSeconds(10), TlsContext.withoutFiles());
+        client = new PeerClient(Duration.ofSeconds(10), TestTls.withoutFiles());
         channel = ManagedChannelBuilder.forTarget(cluster.endpoint())
                 .usePlaintext()
                 .build();

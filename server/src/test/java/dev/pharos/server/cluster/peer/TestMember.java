@@ -13,7 +13,7 @@ import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpConnection;
 import dev.pharos.server.network.http.RequestHandler;
-import dev.pharos.server.network.tls.TlsContext;
+import dev.pharos.server.network.tls.TestTls;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
@@ -55,7 +55,7 @@ final class TestMember implements AutoCloseable {
         this.network = PeerNetwork.start(
                 self,
                 options,
-                new PeerDialer(loops, options.dialTimeout(), TlsContext.withoutFiles()),
+                new PeerDialer(loops, options.dialTimeout(), TestTls.withoutFiles()),
                 new SnapshotTransferPorts(snapshots::open, snapshots::begin),
                 events);
         requestHandler.set(network.requestHandler());

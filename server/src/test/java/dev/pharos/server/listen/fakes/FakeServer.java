@@ -1,9 +1,13 @@
 package dev.pharos.server.listen.fakes;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.network.GrpcServerConfig;
+import dev.pharos.server.network.ResponseLimits;
+import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import io.grpc.ManagedChannel;
+import io.grpc.ServerInterceptor;
 import io.grpc.netty.NettyChannelBuilder;
 import java.util.List;
 
@@ -16,7 +20,20 @@ public final class FakeServer {
     public final FakeLease lease = new FakeLease();
 
     public GrpcServerConfig grpc() {
-        return new GrpcServerConfig(List.of(kv.bindService(), watch.bindService(), lease.bindService()), List.of());
+        return grpc(List.of());
+    }
+
+    public GrpcServerConfig grpc(List<ServerInterceptor> interceptors) {
+        return new GrpcServerConfig(
+                List.of(kv.bindService(), watch.bindService(), lease.bindService()),
+                interceptors,
+                List.of(),
+                responseLimits(FairExecutor.direct()),
+                Integer.MAX_VALUE);
+    }
+
+    public static ResponseLimits responseLimits(FairExecutor worker) {
+        return new ResponseLimits(worker, new FairBudget(64 << 20), new FairBudget(64 << 20));
     }
 
     public static ManagedChannel dial(int port) {

@@ -92,7 +92,7 @@ final class MetricRegistryTest {
     void a_labelled_metric_without_children_is_left_out() {
         LabelledMetric<Gauge> gauges = registry.gauges("g", "Help.", "a");
         assertThat(registry.text()).isEmpty();
-        gauges.with("x").increment();
+        gauges.with("x").add(1);
         assertThat(registry.text()).endsWith("g{a=\"x\"} 1\n");
     }
 
@@ -127,7 +127,7 @@ final class MetricRegistryTest {
     void a_gauge_reads_its_source_once_it_has_one() {
         Gauge gauge = registry.gauge("g", "Help.");
         gauge.add(5);
-        gauge.decrement();
+        gauge.add(-1);
         assertThat(gauge.value()).isEqualTo(4);
         gauge.setSource(() -> 77);
         assertThat(registry.text()).endsWith("g 77\n");

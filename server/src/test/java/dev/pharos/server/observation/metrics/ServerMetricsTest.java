@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.server.config.ServerOptions.HttpOptions.MetricsDetail;
-import dev.pharos.server.observation.metrics.HealthMetrics.Probe;
-import dev.pharos.server.observation.metrics.RequestMetrics.CallOutcome;
+import dev.pharos.server.observation.health.HealthListener;
 import dev.pharos.server.observation.metrics.ServerInfoMetrics.Alarm;
-import dev.pharos.server.observation.metrics.WatchMetrics.Direction;
-import dev.pharos.server.observation.metrics.WatchMetrics.StreamApi;
+import dev.pharos.server.process.telemetry.HealthMetricsRecorder;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -73,8 +71,8 @@ final class ServerMetricsTest {
         metrics.serverInfo().memoryPart(new HeapBudget.Part("keys", false, 2, () -> 1));
         metrics.serverInfo().clusterVersion("3.5");
         metrics.serverInfo().clusterVersion("3.6");
-        metrics.serverInfo().featureOn("LeaseCheckpoint", "ALPHA");
-        metrics.serverInfo().featureOff("StopGRPCServiceOnDefrag", "");
+        metrics.serverInfo().feature("LeaseCheckpoint", "ALPHA").set(1);
+        metrics.serverInfo().feature("StopGRPCServiceOnDefrag", "").set(0);
         metrics.serverInfo().alarmRaised(new Alarm(10, "NOSPACE"));
         metrics.serverInfo().alarmRaised(new Alarm(11, "CORRUPT"));
         metrics.serverInfo().alarmCleared(new Alarm(10, "NOSPACE"));
@@ -82,10 +80,10 @@ final class ServerMetricsTest {
         metrics.requests().applyTimes("Put").success().observe(0.5);
         metrics.requests().rangeTimes().failure().observe(0.5);
         metrics.requests().requestTimes("Range").success().observe(0.5);
-        metrics.watches().streamFailed(Direction.RECEIVE, StreamApi.LEASE_KEEP_ALIVE);
+        metrics.watches().streamFailures.with("receive", "lease-keepalive").increment();
         metrics.network().peer(11).sentBytes().add(5);
         metrics.network().receiveFailed("10.0.0.1:4000");
-        metrics.network().snapshotsTo(11).inflight().increment();
+        metrics.network().snapshotsTo(11).inflight().add(1);
         metrics.network().snapshotsFrom(11).duration().observe(3);
         metrics.network().memberAdded(10, 11);
         metrics.network().memberAdded(10, 12);
@@ -93,8 +91,9 @@ final class ServerMetricsTest {
         metrics.network().connected(10, 11);
         metrics.network().disconnected(10, 11);
         metrics.connections().from("clients").refused().increment();
-        metrics.health().checked(Probe.READYZ, "data_corruption", CallOutcome.SUCCESS);
-        metrics.health().checked(Probe.READYZ, "data_corruption", CallOutcome.FAILURE);
+        HealthListener health = new HealthMetricsRecorder(metrics.health());
+        health.onCheck("readyz", "data_corruption", HealthListener.Outcome.SUCCESS);
+        health.onCheck("readyz", "data_corruption", HealthListener.Outcome.ERROR);
         metrics.grpc().track(List.of(KVGrpc.getServiceDescriptor()));
     }
 
