@@ -43,7 +43,6 @@ import dev.pharos.server.cluster.bootstrap.RestoreCheck;
 import dev.pharos.server.cluster.leader.AutoCompactionTask;
 import dev.pharos.server.cluster.leader.ClusterVersionMonitor;
 import dev.pharos.server.cluster.leader.CorruptionCheckScheduler;
-import dev.pharos.server.cluster.leader.DowngradeMonitor;
 import dev.pharos.server.cluster.leader.HeartbeatDelayDetector;
 import dev.pharos.server.cluster.leader.InitialCorruptCheck;
 import dev.pharos.server.cluster.leader.LeadershipListener;
@@ -303,11 +302,11 @@ public final class KvServer implements AutoCloseable {
                         .toList(),
                 EtcdVersions.SERVER,
                 EtcdVersions.LOWEST_CLUSTER);
-        PeerConnectionOptions connectionOptions = PeerConnectionOptions.defaults()
-                .withReadTimeout(options.raft().peerReadTimeout())
-                .withWriteTimeout(options.raft().peerWriteTimeout())
-                .withDialTimeout(componentOptions.peerTimeout())
-                .withLimits(peerLimits);
+        PeerConnectionOptions connectionOptions = new PeerConnectionOptions(
+                options.raft().peerReadTimeout(),
+                options.raft().peerWriteTimeout(),
+                componentOptions.peerTimeout(),
+                peerLimits);
         PeerEventReporter listener = new PeerEventReporter(self.id(), metrics.network(), log, this::onMemberRemoved);
         return PeerNetwork.start(
                 self,
@@ -424,18 +423,17 @@ public final class KvServer implements AutoCloseable {
                 member.applied().headerFactory().clusterId(),
                 () -> member.applied().cluster().state(),
                 health,
-                peerApi);
+                peerApi,
+                network.requestHandler());
         var admission = new PeerEndpoints.Admission(tls.peers(), connectionLimits.peers(), peerLimits.budget());
-        resources.register(PeerEndpoints.open(
-                componentOptions, peerLoops, router.withRaft(network.requestHandler()), admission, log));
+        resources.register(PeerEndpoints.open(componentOptions, peerLoops, router, admission, log));
     }
 
     /** Returns when the cluster knows this member's name and client URLs, and a cluster version is set. */
     private void joinCluster(PeerClient peerClient, PeerReachability peers) throws InterruptedException {
         PeerVersionCollector peerVersions = new PeerVersionCollector(member, peerClient);
         publish(new MemberPublisher(member, peerVersions, options, log), peers);
-        new ClusterVersionMonitor(member, peerVersions, log, metrics.serverInfo()::clusterVersion).start(pools.timer());
-        new DowngradeMonitor(member, peerVersions, log)
+        new ClusterVersionMonitor(member, peerVersions, log, metrics.serverInfo()::clusterVersion)
                 .start(pools.timer(), options.diagnostics().downgradeCheckInterval());
     }
 

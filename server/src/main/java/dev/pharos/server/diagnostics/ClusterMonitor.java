@@ -1,5 +1,8 @@
 package dev.pharos.server.diagnostics;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.operations.MemberContext;
@@ -49,10 +52,14 @@ public final class ClusterMonitor implements AutoCloseable {
     /** The last question to each member. Changed under the lock of {@code this}. */
     private final Map<Long, CompletableFuture<?>> questions = new ConcurrentHashMap<>();
 
-    /** Oldest first. Guarded by {@code this}, like the fields below. */
+    /** Oldest first.  */
+    @GuardedBy("this")
     private final Deque<ClusterSnapshot> snapshots = new ArrayDeque<>();
 
+    @GuardedBy("this")
     private long lastPollNanos = System.nanoTime() - POLL_INTERVAL_NANOS;
+
+    @GuardedBy("this")
     private CompletableFuture<?> lastPoll = CompletableFuture.completedFuture(null);
 
     /**
@@ -165,7 +172,7 @@ public final class ClusterMonitor implements AutoCloseable {
 
     /** Waits longer than {@link #statuses} does, and returns the connected members that have still not answered. */
     public List<ClusterMember> findSilentMembers() {
-        Future<?> unused = poll();
+        detach(poll());
         CompletableFuture.allOf(questions.values().toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, DOCTOR_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();

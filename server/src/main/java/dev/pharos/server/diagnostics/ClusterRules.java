@@ -237,18 +237,15 @@ public final class ClusterRules {
                                 to,
                                 from.getValue().health().roundTripMillis().getOrDefault(to.hexId(), 0L))))
                 .max(Comparator.comparingLong(Path::millis))
-                .ifPresent(path -> warnIf(
-                        path.millis() > MAX_ROUND_TRIP_MILLIS,
-                        ProblemKind.NETWORK_SLOW,
-                        Map.of(
-                                "member",
-                                cluster.nameOf(path.from()),
-                                "peer",
-                                cluster.nameOf(path.to().id()),
-                                "millis",
-                                path.millis(),
-                                "host",
-                                path.to().peerUrls().get(0).replaceAll("^.*//\\[?|]?:\\d+$", ""))));
+                .filter(path -> path.millis() > MAX_ROUND_TRIP_MILLIS)
+                .ifPresent(path -> {
+                    String from = cluster.nameOf(path.from());
+                    String to = cluster.nameOf(path.to().id());
+                    String host = path.to().peerUrls().get(0).replaceAll("^.*//\\[?|]?:\\d+$", "");
+                    problems.add(ClusterProblem.warning(
+                            ProblemKind.NETWORK_SLOW,
+                            Map.of("member", from, "peer", to, "millis", path.millis(), "host", host)));
+                });
     }
 
     private void checkLoad(String name, Health health) {

@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.collect.Maps;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.gson.Gson;
 import com.google.gson.reflect.TypeToken;
 import dev.pharos.formats.internal.Quota;
@@ -68,7 +69,8 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
     private final Executor workers;
     private final StoredUsage stored;
 
-    /** The reports that are being made. Those who ask meanwhile share them. Guarded by {@code this}. */
+    /** The reports that are being made. Those who ask meanwhile share them.  */
+    @GuardedBy("this")
     private final Map<Window, CompletableFuture<UsageTable>> reports = new EnumMap<>(Window.class);
 
     /**
@@ -110,10 +112,10 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
         Usage oneWatch = Usage.of(Measure.WATCHES, 1);
         for (OpenWatches stream : watches) {
             if (!stream.keys().isEmpty()) {
+                Tenant tenant = stream.tenant();
+                String user = tenant.kind() == Tenant.Kind.USER ? tenant.name() : "";
                 table.addToClient(
-                        stream.tenant().kind() == Tenant.Kind.USER
-                                ? stream.tenant().name()
-                                : "",
+                        user,
                         stream.address(),
                         Usage.of(Measure.WATCHES, stream.keys().size()));
                 stream.keys().forEach(key -> table.addToKey(key.toByteString(), oneWatch));
@@ -162,18 +164,14 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
         return table;
     }
 
-    /**
-     * Asks all members for their traffic, watches and leases, and waits for some seconds at most.
-     *
-     * @param isReachable the others aren't asked
-     */
+    /** Asks the reachable members for their traffic, watches and leases, and waits for some seconds at most. */
     public Sum sumOfMembers(Window window, ClusterSnapshot cluster) {
-        Predicate<ClusterMember> isReachable = other -> !cluster.unreachable().contains(other.id());
+
         Map<ClusterMember, CompletableFuture<Optional<UsageTable>>> answers = new LinkedHashMap<>();
         for (ClusterMember each : member.applied().cluster().state().sorted()) {
             answers.put(
                     each,
-                    !isReachable.test(each)
+                    cluster.unreachable().contains(each.id())
                             ? CompletableFuture.completedFuture(Optional.empty())
                             : ask(each, window)
                                     .handle((table, failure) -> Optional.ofNullable(table))
@@ -283,7 +281,7 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
         private final ExecutorService thread =
                 Executors.newSingleThreadExecutor(new DefaultThreadFactory("usage", true));
 
-        /** Guarded by {@code this}. */
+        @GuardedBy("this")
         private CompletableFuture<UsageTable> count = CompletableFuture.completedFuture(new UsageTable(MAX_NAMES));
 
         private volatile Optional<UsageTable> lastResult = Optional.empty();

@@ -1,5 +1,6 @@
 package dev.pharos.server.diagnostics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.mvcc.KeyValueHash;
 import dev.pharos.kvstore.operations.MemberContext;
@@ -18,9 +19,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the hashes of the members' keys for an operator. Unlike the leader's checks, it raises no alarm. Each member
@@ -36,8 +39,8 @@ public final class DataComparison {
     private final ClusterMonitor monitor;
     private final PeerClient peers;
 
-    /** Guarded by {@code this}. */
-    private Optional<CompletableFuture<Result>> running = Optional.empty();
+    @GuardedBy("this")
+    private @Nullable CompletableFuture<Result> last;
 
     /** The problems that a comparison has found, and what it had to skip. */
     public record Result(List<ClusterProblem> problems, List<String> skipped, long endNanos) {}
@@ -58,19 +61,17 @@ public final class DataComparison {
     }
 
     private synchronized CompletableFuture<Result> current() {
-        running = running.filter(last ->
-                        !last.isDone() || System.nanoTime() - last.join().endNanos() < KEEP_NANOS)
-                .or(() -> Optional.of(CompletableFuture.supplyAsync(
-                                this::compare,
-                                task -> new DefaultThreadFactory("compare-data", true)
-                                        .newThread(task)
-                                        .start())
-                        .exceptionally(failure -> new Result(
-                                List.of(),
-                                List.of("the members' data: "
-                                        + CompletionCause.of(failure).getMessage()),
-                                System.nanoTime()))));
-        return running.orElseThrow();
+        if (last == null || (last.isDone() && System.nanoTime() - last.join().endNanos() >= KEEP_NANOS)) {
+            ThreadFactory threads = new DefaultThreadFactory("compare-data", true);
+            last = CompletableFuture.supplyAsync(
+                            this::compare, task -> threads.newThread(task).start())
+                    .exceptionally(failure -> {
+                        String skipped = "the members' data: "
+                                + CompletionCause.of(failure).getMessage();
+                        return new Result(List.of(), List.of(skipped), System.nanoTime());
+                    });
+        }
+        return last;
     }
 
     private Result compare() {

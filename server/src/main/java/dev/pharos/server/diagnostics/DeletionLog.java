@@ -1,5 +1,6 @@
 package dev.pharos.server.diagnostics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
@@ -34,7 +35,8 @@ public final class DeletionLog {
      */
     public record Deletion(Cause cause, String user) {}
 
-    /** By revision; guarded by {@code this}. */
+    /** By revision. */
+    @GuardedBy("this")
     private final NavigableMap<Long, Deletion> deletions = new TreeMap<>();
 
     /**

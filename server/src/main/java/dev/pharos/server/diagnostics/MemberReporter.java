@@ -31,7 +31,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -81,23 +80,23 @@ public final class MemberReporter implements RequestHandler {
         SecurityOptions.TlsFiles clients = options.security().client();
         boolean needsCertificate =
                 clients.callers().mustHaveCertificate() || clients.caFile().isPresent();
-        Map<String, Boolean> unsafe = Map.of(
-                "--unsafe-no-fsync",
-                options.storage().durability() == StorageOptions.Durability.UNSAFE,
-                "--force-new-cluster",
-                options.member().forceNewCluster(),
-                "--strict-reconfig-check=false",
-                !options.bootstrap().strictReconfigCheck());
+        List<String> unsafeFlags = new ArrayList<>();
+        if (options.member().forceNewCluster()) {
+            unsafeFlags.add("--force-new-cluster");
+        }
+        if (!options.bootstrap().strictReconfigCheck()) {
+            unsafeFlags.add("--strict-reconfig-check=false");
+        }
+        if (options.storage().durability() == StorageOptions.Durability.UNSAFE) {
+            unsafeFlags.add("--unsafe-no-fsync");
+        }
         return new Settings(
                 tls.hasOpenPeerPort(),
                 needsCertificate
                         ? plaintext
                         : remote.stream().map(ServerUrl::toString).toList(),
                 plaintext,
-                unsafe.keySet().stream()
-                        .filter(flag -> unsafe.getOrDefault(flag, false))
-                        .sorted()
-                        .toList(),
+                unsafeFlags,
                 Stream.of(urls, options.raft(), options.storage(), options.service(), Runtime.version())
                         .map(Object::toString)
                         .toList());
@@ -163,11 +162,10 @@ public final class MemberReporter implements RequestHandler {
 
     @Override
     public ExchangeListener handle(HttpServerExchange exchange) {
-        exchange.respond(
+        return exchange.respondAtOnce(
                 exchange.head().isGet()
                         ? CompleteHttpResponse.json(200, ReportJson.GSON.toJson(report()))
                         : CompleteHttpResponse.methodNotAllowed("GET"));
-        return ExchangeListener.IGNORING;
     }
 
     /** @throws RuntimeException if the text isn't a report */

@@ -1,5 +1,6 @@
 package dev.pharos.server.diagnostics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.wire.proto.pharospb.RevisionTime;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,11 +37,17 @@ public final class RevisionTimeline {
     private final Path file;
     private final int maxPeriods;
 
-    /** Guarded by {@code this}, like the fields below. Revisions increase, and times don't decrease. */
+    /** Revisions increase, and times don't decrease. */
+    @GuardedBy("this")
     private final List<Period> periods = new ArrayList<>();
 
+    @GuardedBy("this")
     private long lastSampleMillis;
+
+    @GuardedBy("this")
     private boolean isFileCurrent;
+
+    @GuardedBy("this")
     private boolean hasReportedFailure;
 
     RevisionTimeline(Path file) {
@@ -75,6 +82,7 @@ public final class RevisionTimeline {
         }
     }
 
+    @GuardedBy("this")
     private long lastRevision() {
         return periods.isEmpty() ? 0 : periods.get(periods.size() - 1).revision();
     }
@@ -97,6 +105,7 @@ public final class RevisionTimeline {
     }
 
     /** The clock was ahead. Its times would keep all later revisions from ever being old enough for a compaction. */
+    @GuardedBy("this")
     private void forgetFuture(long nowMillis) {
         periods.replaceAll(period -> new Period(
                 period.revision(), Math.min(period.startMillis(), nowMillis), Math.min(period.endMillis(), nowMillis)));
@@ -105,6 +114,7 @@ public final class RevisionTimeline {
     }
 
     /** Merges neighbours that together span a small fraction of their age, until a quarter of the timeline is free. */
+    @GuardedBy("this")
     private void thin() {
         for (double fraction = 16.0 / maxPeriods; periods.size() > maxPeriods / 4 * 3; fraction *= 2) {
             List<Period> kept = new ArrayList<>(periods.subList(0, 1));
@@ -122,6 +132,7 @@ public final class RevisionTimeline {
         isFileCurrent = false;
     }
 
+    @GuardedBy("this")
     private void save() {
         List<Period> unsaved = periods.subList(isFileCurrent ? periods.size() - 1 : 0, periods.size());
         ByteBuffer bytes = ByteBuffer.allocate(unsaved.size() * PERIOD_BYTES);
@@ -143,6 +154,7 @@ public final class RevisionTimeline {
         }
     }
 
+    @GuardedBy("this")
     private void report(IOException failure) {
         if (!hasReportedFailure) {
             hasReportedFailure = true;
@@ -198,6 +210,7 @@ public final class RevisionTimeline {
     }
 
     /** Returns the index of the first period that matches, given that all later ones match, too. */
+    @GuardedBy("this")
     private int firstPeriod(Predicate<Period> matches) {
         int low = 0;
         int high = periods.size();

@@ -52,13 +52,9 @@ import dev.pharos.server.api.locks.ElectionService;
 import dev.pharos.server.api.locks.LocalKvClient;
 import dev.pharos.server.api.locks.LockService;
 import dev.pharos.server.api.locks.TurnService;
-import dev.pharos.server.cluster.peer.HashKvRequestHandler;
-import dev.pharos.server.cluster.peer.LeaseRequestHandler;
 import dev.pharos.server.cluster.peer.PeerApiRouter;
-import dev.pharos.server.cluster.peer.PeerApiRouter.DowngradeRequestHandler;
 import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.cluster.peer.PeerClient.PeerRejectedException;
-import dev.pharos.server.cluster.peer.PromotionRequestHandler;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.config.resources.WorkerPools;
@@ -189,12 +185,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     private PeerApiRouter createPeerApi(
             MemberContext member, MaintenanceOperations maintenance, DowngradeOperations downgrades) {
         long clusterId = member.applied().headerFactory().clusterId();
-        return new PeerApiRouter(
-                new PromotionRequestHandler(clusterId, cluster),
-                new LeaseRequestHandler(leases),
-                new HashKvRequestHandler(clusterId, maintenance),
-                new DowngradeRequestHandler(clusterId, downgrades),
-                hub);
+        return new PeerApiRouter(clusterId, cluster, leases, maintenance, downgrades, hub);
     }
 
     private static KvOperations createKv(MemberContext member, WriteGate gate, ServiceContext context) {

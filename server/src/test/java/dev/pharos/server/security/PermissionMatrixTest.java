@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.pharos.server.api.gateway.GatewayRoutes;
-import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.wire.internal.Rpc;
@@ -207,7 +206,7 @@ class PermissionMatrixTest {
     }
 
     static List<String> pathsOf(String method) {
-        return JsonGateway.paths().stream()
+        return GatewayRoutes.paths().stream()
                 .filter(path ->
                         method.equals(GatewayRoutes.method(path).orElseThrow().getBareMethodName()))
                 .toList();

@@ -9,6 +9,7 @@ import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.http.RequestHead;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -52,8 +53,7 @@ final class ConsoleRouter implements RequestHandler {
         try {
             return route(exchange);
         } catch (PageException refused) {
-            exchange.respond(ResponseSender.error(refused));
-            return ExchangeListener.IGNORING;
+            return exchange.respondAtOnce(ResponseSender.error(refused));
         }
     }
 
@@ -95,10 +95,9 @@ final class ConsoleRouter implements RequestHandler {
                     .begin(exchange, "/" + path);
         }
         requireMethod(exchange, "GET", "HEAD");
-        exchange.respond(files.find(path)
+        return exchange.respondAtOnce(files.find(path)
                 .map(file -> toResponse(file, exchange.head()))
                 .orElseGet(CompleteHttpResponse::notFound));
-        return ExchangeListener.IGNORING;
     }
 
     private static String requireMethod(HttpServerExchange exchange, String... allowed) {
@@ -117,16 +116,11 @@ final class ConsoleRouter implements RequestHandler {
         if (head.header("If-None-Match").orElse("").contains(tag)) {
             response = CompleteHttpResponse.empty(304);
         } else if (head.header("Accept-Encoding").orElse("").contains("gzip")) {
-            response = CompleteHttpResponse.of(
-                            200,
-                            file.contentType(),
-                            Unpooled.wrappedBuffer(file.gzipped().duplicate()))
-                    .with("Content-Encoding", "gzip");
+            ByteBuf gzipped = Unpooled.wrappedBuffer(file.gzipped().duplicate());
+            response = CompleteHttpResponse.of(200, file.contentType(), gzipped).with("Content-Encoding", "gzip");
         } else {
-            response = CompleteHttpResponse.of(
-                    200,
-                    file.contentType(),
-                    Unpooled.wrappedBuffer(file.content().duplicate()));
+            ByteBuf content = Unpooled.wrappedBuffer(file.content().duplicate());
+            response = CompleteHttpResponse.of(200, file.contentType(), content);
         }
         return response.with("ETag", tag).with("Cache-Control", "no-cache").with("Vary", "Accept-Encoding");
     }

@@ -147,20 +147,23 @@ final class ConsoleSessions {
             protected void onBody(byte[] body) {
                 Optional<AuthenticateRequest> request = parseLogin(body);
                 if (member.status().leader() == 0) {
-                    exchange.respond(ResponseSender.error(new PageException(503, EtcdError.NO_LEADER.message())));
+                    refuse(exchange, 503, EtcdError.NO_LEADER.message());
                 } else if (request.isPresent()) {
                     authenticate(exchange, request.get());
                 } else {
-                    exchange.respond(
-                            ResponseSender.error(new PageException(400, "a login is JSON with a name and a password")));
+                    refuse(exchange, 400, "a login is JSON with a name and a password");
                 }
             }
 
             @Override
             protected void onTooLarge(long atLeastBytes) {
-                exchange.respond(ResponseSender.error(new PageException(413, "the name or the password is too long")));
+                refuse(exchange, 413, "the name or the password is too long");
             }
         };
+    }
+
+    private static void refuse(HttpServerExchange exchange, int status, String message) {
+        exchange.respond(ResponseSender.error(new PageException(status, message)));
     }
 
     private static Optional<AuthenticateRequest> parseLogin(byte[] body) {
@@ -192,8 +195,7 @@ final class ConsoleSessions {
                     public void onError(Throwable failure) {
                         Status status = Status.fromThrowable(failure);
                         int httpStatus = status.getCode() == Status.Code.INVALID_ARGUMENT ? 401 : 503;
-                        exchange.respond(ResponseSender.error(
-                                new PageException(httpStatus, String.valueOf(status.getDescription()))));
+                        refuse(exchange, httpStatus, String.valueOf(status.getDescription()));
                     }
 
                     @Override
@@ -206,11 +208,8 @@ final class ConsoleSessions {
         byte[] csrfToken = new byte[plain.length];
         random.nextBytes(csrfToken);
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
-        return CompleteHttpResponse.json(
-                        200,
-                        new JsonBuilder()
-                                .with("csrfToken", base64.encodeToString(csrfToken))
-                                .toString())
+        JsonBuilder body = JsonBuilder.object("csrfToken", base64.encodeToString(csrfToken));
+        return CompleteHttpResponse.json(200, body.toString())
                 .with("Set-Cookie", cookieName + "=" + base64.encodeToString(xor(plain, csrfToken)) + attributes);
     }
 

@@ -7,6 +7,7 @@ import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.backend.Backend.BackendClosedException;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.api.console.page.Viewer;
@@ -96,10 +97,8 @@ final class PageResponder implements AutoCloseable {
                 || !exchange.head().header("Accept").orElse("").contains(PageStreams.CONTENT_TYPE)) {
             serve(exchange, identified, pageQueue, (caller, viewer) -> {
                 PageRenderer.Rendered rendered = pages.render(page, parameters, viewer);
-                pageSender.sendJson(
-                        exchange,
-                        viewer.user(),
-                        rendered.data().with("revision", rendered.revision()).toString());
+                JsonBuilder data = rendered.data().with("revision", rendered.revision());
+                pageSender.sendJson(exchange, viewer.user(), data.toString());
             });
             return ExchangeListener.IGNORING;
         }
@@ -113,28 +112,20 @@ final class PageResponder implements AutoCloseable {
         return new BodyAggregator(exchange, MAX_BODY_BYTES) {
             @Override
             protected void onBody(byte[] body) {
-                serve(
-                        exchange,
-                        identified,
-                        pageQueue,
-                        (caller, viewer) -> pageSender.sendJson(
-                                exchange,
-                                viewer.user(),
-                                pages.render(
-                                                PageRenderer.POSTED_PAGE,
-                                                Map.of(PageRenderer.BODY, new String(body, StandardCharsets.UTF_8)),
-                                                viewer)
-                                        .data()
-                                        .toString()),
-                        body.length);
+                Answer answer = (caller, viewer) -> {
+                    Map<String, String> parameters =
+                            Map.of(PageRenderer.BODY, new String(body, StandardCharsets.UTF_8));
+                    JsonBuilder data = pages.render(PageRenderer.POSTED_PAGE, parameters, viewer)
+                            .data();
+                    pageSender.sendJson(exchange, viewer.user(), data.toString());
+                };
+                serve(exchange, identified, pageQueue, answer, body.length);
             }
 
             @Override
             protected void onTooLarge(long atLeastBytes) {
-                refuse(
-                        exchange,
-                        "",
-                        new PageException(413, "the console edits files of up to 256 KiB; use pharos config push"));
+                String advice = "the console edits files of up to 256 KiB; use pharos config push";
+                refuse(exchange, "", new PageException(413, advice));
             }
         };
     }
@@ -226,7 +217,8 @@ final class PageResponder implements AutoCloseable {
             Answer answer,
             long bodyBytes) {
         long bytes = REQUEST_OVERHEAD_BYTES + 2 * exchange.headBytes() + bodyBytes;
-        CompletionStage<?> unused = identified
+        detach(identified
+                .toCompletableFuture()
                 .thenAccept(caller -> queue.submit(
                         Tenant.of(Viewer.of(member, caller).user(), exchange.remoteAddress()),
                         bytes,
@@ -234,7 +226,7 @@ final class PageResponder implements AutoCloseable {
                 .exceptionally(failure -> {
                     refuse(exchange, "", CompletionCause.of(failure));
                     return null;
-                });
+                }));
     }
 
     private void answer(HttpServerExchange exchange, Caller caller, Answer answer) {

@@ -329,11 +329,8 @@ final class PageStreams implements AutoCloseable {
 
         /** Skips the update if the previous one is still unread. Without memory, the browser has to ask again. */
         private void write(Update update) {
-            write(
-                    update.pageHash() == lastPageHash
-                            ? update.status()
-                            : update.status().concat(update.page()),
-                    update.pageHash());
+            boolean isSamePage = update.pageHash() == lastPageHash;
+            write(isSamePage ? update.status() : update.status().concat(update.page()), update.pageHash());
         }
 
         /** Pings let a browser tell a member that hangs from a page that is refreshed rarely. */

@@ -12,6 +12,7 @@ import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.server.security.ClientCredentials;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
 import dev.pharos.wire.proto.pharospb.RenderRequest;
 import dev.pharos.wire.proto.pharospb.RenderResponse;
@@ -22,7 +23,15 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 
-/** The web console of one member, with its threads. Thread-safe. */
+/**
+ * The web console of one member: its files, sessions and data under {@code /ui/}, and Prometheus' discovery under
+ * {@code /sd/}. The browser makes all changes through the JSON gateway, with its user's permissions. Reads don't pass
+ * through it, so {@link PageResponder} authorizes and audits them.
+ *
+ * <p>Thread-safe. The event loop of a connection owns its request. Rendering blocks, so pages are rendered on
+ * {@code console-read}, and for open streams on {@code console-streams}. Targets for Prometheus are listed on
+ * {@code console-prometheus}.
+ */
 public final class WebConsole implements AutoCloseable {
     private final Context context;
     private final PageStreams streams;
@@ -65,7 +74,7 @@ public final class WebConsole implements AutoCloseable {
 
     /** Returns the service that has the pages for the command line. It works without {@link #start}. */
     public ServerServiceDefinition grpcService() {
-        return new ConsoleService(responder).bindService();
+        return new ConsoleService().bindService();
     }
 
     /** Ends the streams of all browsers, and refuses new ones. */
@@ -82,23 +91,15 @@ public final class WebConsole implements AutoCloseable {
     /**
      * The gRPC service {@code pharospb.Console}: the data of the console's pages, for the commands of {@code pharos}.
      */
-    private static final class ConsoleService extends ConsoleGrpc.ConsoleImplBase {
-        private final PageResponder responder;
-
-        ConsoleService(PageResponder responder) {
-            this.responder = responder;
-        }
+    private final class ConsoleService extends ConsoleGrpc.ConsoleImplBase {
 
         @Override
         public void render(RenderRequest request, StreamObserver<RenderResponse> observer) {
             ServerCallStreamObserver<RenderResponse> call = (ServerCallStreamObserver<RenderResponse>) observer;
             call.setOnCancelHandler(() -> {});
+            Tenant tenant = ChargedCall.currentAccount().tenant();
             detach(responder
-                    .render(
-                            request,
-                            ClientCredentials.current(),
-                            ChargedCall.currentAccount().tenant(),
-                            call::isCancelled)
+                    .render(request, ClientCredentials.current(), tenant, call::isCancelled)
                     .whenComplete((json, failure) -> {
                         if (failure == null) {
                             call.onNext(

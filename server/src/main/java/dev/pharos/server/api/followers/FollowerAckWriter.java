@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * permissions and quotas of that tenant. The keys are attached to a lease that this member renews while there are
  * followers. So they outlast a member that dies by as long as its followers have to find another one.
  *
- * <p>Thread-safe: guarded by this object's monitor, which also guards the groups.
+ * <p>Thread-safe: guarded by this object's monitor, which also guards the groups. The callbacks of requests are
+ * lambdas that {@link #send} runs under it, which {@code GuardedBy} can't express.
  */
 final class FollowerAckWriter {
 

@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The service {@code pharospb.Followers}. It writes the acknowledgements of each tenant under that tenant's name.
  *
- * <p>Thread-safe: the followers are guarded by this object's monitor.
+ * <p>Thread-safe: the followers are guarded by this object's monitor. They call each other and run in lambdas, where
+ * {@code GuardedBy} can't see the lock.
  */
 public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
@@ -245,8 +246,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
         private void evict() {
             synchronized (FollowerService.this) {
-                end(EtcdError.TOO_MANY_REQUESTS.toStatus());
-                remove();
+                endAndRemove(EtcdError.TOO_MANY_REQUESTS.toStatus());
             }
         }
 
@@ -262,8 +262,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                     wantsRequest = true;
                     requestNext();
                 } else {
-                    end(result);
-                    remove();
+                    endAndRemove(result);
                 }
                 writer().write();
             }
@@ -296,8 +295,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                 id = new FollowerId(callAccount.tenant(), request.getFollower());
                 Follower earlier = byId.put(id, this);
                 if (earlier != null) {
-                    earlier.end(Status.ABORTED.withDescription("another stream has the same follower"));
-                    earlier.remove();
+                    earlier.endAndRemove(Status.ABORTED.withDescription("another stream has the same follower"));
                 }
             }
             return Status.OK;
@@ -318,11 +316,10 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                 return false;
             }
             // A copy, because the reported one may keep unknown fields, or the buffer of the whole request.
+            ByteString prefix =
+                    before == null ? ByteString.copyFrom(reported.getPrefix().toByteArray()) : before.getPrefix();
             Position after = Position.newBuilder()
-                    .setPrefix(
-                            before == null
-                                    ? ByteString.copyFrom(reported.getPrefix().toByteArray())
-                                    : before.getPrefix())
+                    .setPrefix(prefix)
                     .setRevision(reported.getRevision())
                     .setHolding(reported.getHolding())
                     .build();
@@ -338,8 +335,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                     && !positions.keySet().stream()
                             .allMatch(prefix ->
                                     granted.allows(Access.WRITE, KeyRange.prefix(Bytes.fromByteString(prefix))))) {
-                end(Status.ABORTED.withDescription("the user's permissions have changed"));
-                remove();
+                endAndRemove(Status.ABORTED.withDescription("the user's permissions have changed"));
             }
         }
 
@@ -352,15 +348,13 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                             .findAny()
                             .map(rejections::get);
             if (rejection.isPresent() || (account != null && !payer.equals(payerFor(callAccount.tenant())))) {
-                end(rejection.orElse(Status.ABORTED.withDescription("the quota of the address has changed")));
-                remove();
+                endAndRemove(rejection.orElse(Status.ABORTED.withDescription("the quota of the address has changed")));
                 return;
             }
             ticksWithoutStream += isOpen ? 0 : 1;
             ticksWithoutLease = account == null || member.applied().leases().exists(lease) ? 0 : ticksWithoutLease + 1;
             if (ticksWithoutStream > LINGER_TICKS || ticksWithoutLease >= TICKS_WITHOUT_LEASE) {
-                end(EtcdError.LEASE_NOT_FOUND.toStatus());
-                remove();
+                endAndRemove(EtcdError.LEASE_NOT_FOUND.toStatus());
             }
         }
 
@@ -369,6 +363,11 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                 isOpen = false;
                 call.onError(status.asRuntimeException());
             }
+        }
+
+        private void endAndRemove(Status status) {
+            end(status);
+            remove();
         }
 
         private void remove() {

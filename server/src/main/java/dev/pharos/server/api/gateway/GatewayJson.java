@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import java.util.Objects;
 
 /** Creates the gateway's JSON for messages and errors. */
 final class GatewayJson {
@@ -29,10 +30,6 @@ final class GatewayJson {
         return out.writeByte('}');
     }
 
-    static ByteBuf error(Status status) {
-        return error(status, "");
-    }
-
     static ByteBuf error(Status status, String explanation) {
         ByteBuf out = buffer();
         error(status, explanation, out);
@@ -48,8 +45,7 @@ final class GatewayJson {
     }
 
     static String text(Status status) {
-        String description = status.getDescription();
-        return description == null ? "" : description;
+        return Objects.requireNonNullElse(status.getDescription(), "");
     }
 
     private static void error(Status status, String explanation, ByteBuf out) {

@@ -75,7 +75,7 @@ public final class GatewayRoutes {
         return Optional.ofNullable(ALL.get(path));
     }
 
-    static Set<String> paths() {
+    public static Set<String> paths() {
         return ALL.keySet();
     }
 

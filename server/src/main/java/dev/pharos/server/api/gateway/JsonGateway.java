@@ -26,12 +26,23 @@ import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.handler.codec.http.websocketx.WebSocketVersion;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** etcd's JSON gateway: handles requests under {@code /v3/} by calling gRPC methods over a channel. Thread-safe. */
+/**
+ * etcd's JSON gateway: each path under {@code /v3/} calls a gRPC method over a channel, so its requests pass the same
+ * interceptors as all others. The body of the request is the message in JSON, and so is the response or error. Streams
+ * respond with one line per message, or with one frame over a WebSocket.
+ *
+ * <pre>
+ *   HTTP request ----+                                    +--- HttpGatewayResponse
+ *                    +--- GatewayCall --- io.grpc.Channel |
+ *   WebSocket -------+         '------ GatewayResponse ---+--- WebSocketResponse
+ * </pre>
+ *
+ * <p>Thread-safe. A call belongs to the event loop of its connection; gRPC's callbacks run on the same loop.
+ */
 public final class JsonGateway {
 
     private static final Status NOT_FOUND = Status.NOT_FOUND.withDescription("Not Found");
@@ -56,11 +67,6 @@ public final class JsonGateway {
         this.maxMessageBytes = maxMessageBytes;
     }
 
-    /** The paths of all methods. */
-    public static Set<String> paths() {
-        return GatewayRoutes.paths();
-    }
-
     /**
      * Handles a request.
      *
@@ -70,21 +76,19 @@ public final class JsonGateway {
         RequestHead head = exchange.head();
         Optional<MethodDescriptor<Message, Message>> method = GatewayRoutes.method(path);
         if (method.isEmpty()) {
-            exchange.respond(HttpGatewayResponse.errorResponse(404, NOT_FOUND));
-            return ExchangeListener.IGNORING;
+            return exchange.respondAtOnce(HttpGatewayResponse.errorResponse(404, NOT_FOUND));
         }
         GatewayCall.Settings settings =
                 new GatewayCall.Settings(channel, exchange.executor(), maxMessageBytes, maxOperations, responseMemory);
         if (WebsocketUpgrade.isRequested(head) && !WebsocketUpgrade.isValid(head)) {
-            exchange.respond(CompleteHttpResponse.error(400, "Bad Request").with("Sec-WebSocket-Version", "13"));
-            return ExchangeListener.IGNORING;
+            return exchange.respondAtOnce(
+                    CompleteHttpResponse.error(400, "Bad Request").with("Sec-WebSocket-Version", "13"));
         }
         if (WebsocketUpgrade.isRequested(head)) {
             return new WebsocketUpgrade(exchange, settings, method.get());
         }
         if (!head.method().equals("POST")) {
-            exchange.respond(HttpGatewayResponse.errorResponse(501, WRONG_METHOD));
-            return ExchangeListener.IGNORING;
+            return exchange.respondAtOnce(HttpGatewayResponse.errorResponse(501, WRONG_METHOD));
         }
         return new HttpGatewayCall(exchange, settings, method.get());
     }
@@ -120,25 +124,16 @@ public final class JsonGateway {
         }
 
         static boolean isRequested(RequestHead head) {
+            String connection = head.header("Connection").orElse("");
             return head.isGet()
-                    && head.header("Upgrade")
-                            .filter("websocket"::equalsIgnoreCase)
-                            .isPresent()
-                    && head.header("Connection")
-                            .filter(values -> Stream.of(values.split(","))
-                                    .map(String::trim)
-                                    .anyMatch("upgrade"::equalsIgnoreCase))
-                            .isPresent();
+                    && head.header("Upgrade").orElse("").equalsIgnoreCase("websocket")
+                    && Stream.of(connection.split(",")).map(String::trim).anyMatch("upgrade"::equalsIgnoreCase);
         }
 
         /** Whether the request has a key and a supported version; without a key there is no valid response. */
         static boolean isValid(RequestHead head) {
-            return head.header("Sec-WebSocket-Key")
-                            .filter(key -> !key.isBlank())
-                            .isPresent()
-                    && head.header("Sec-WebSocket-Version")
-                            .filter(WebSocketVersion.V13.toHttpHeaderValue()::equals)
-                            .isPresent();
+            return !head.header("Sec-WebSocket-Key").orElse("").isBlank()
+                    && head.header("Sec-WebSocket-Version").orElse("").equals(WebSocketVersion.V13.toHttpHeaderValue());
         }
 
         @Override
@@ -293,19 +288,15 @@ public final class JsonGateway {
             ByteBuf body = stream
                     ? GatewayJson.streamError(status, explanation).writeByte('\n')
                     : GatewayJson.error(status, explanation);
-            return callError(status, body);
+            CompleteHttpResponse response = jsonResponse(GatewayHttpStatus.of(status.getCode()), body);
+            return status.getCode() == Status.Code.UNAUTHENTICATED
+                    ? response.with("WWW-Authenticate", GatewayJson.text(status))
+                    : response;
         }
 
         /** The response for an error before the call was made. */
         static CompleteHttpResponse errorResponse(int httpStatus, Status status) {
-            return jsonResponse(httpStatus, GatewayJson.error(status));
-        }
-
-        private static CompleteHttpResponse callError(Status status, ByteBuf body) {
-            CompleteHttpResponse httpResponse = jsonResponse(GatewayHttpStatus.of(status.getCode()), body);
-            return status.getCode() == Status.Code.UNAUTHENTICATED
-                    ? httpResponse.with("WWW-Authenticate", GatewayJson.text(status))
-                    : httpResponse;
+            return jsonResponse(httpStatus, GatewayJson.error(status, ""));
         }
 
         private static CompleteHttpResponse jsonResponse(int status, ByteBuf body) {
@@ -328,10 +319,7 @@ public final class JsonGateway {
         static Metadata of(HttpServerExchange exchange) {
             RequestHead head = exchange.head();
             Metadata headers = new Metadata();
-            for (Map.Entry<String, String> authorization :
-                    head.headersAfter(METADATA_PREFIX).entrySet()) {
-                put(headers, authorization.getKey(), authorization.getValue());
-            }
+            head.headersAfter(METADATA_PREFIX).forEach((name, value) -> put(headers, name, value));
             token(head).ifPresent(token -> put(headers, "authorization", token));
             // Marks the call as coming from the gateway, where client certificates don't count.
             put(headers, "grpcgateway-accept", head.header("Accept").orElse("*/*"));
@@ -341,17 +329,11 @@ public final class JsonGateway {
 
         /** Reads the token. Browsers can't set headers for a WebSocket, except for its sub-protocols. */
         private static Optional<String> token(RequestHead head) {
-            Optional<String> authorization = head.header("Authorization");
-            return authorization.isPresent()
-                    ? authorization
-                    : subprotocols(head)
+            return head.header("Authorization")
+                    .or(() -> head.header("Sec-WebSocket-Protocol")
                             .filter(protocols -> protocols.startsWith(BEARER + ","))
                             .map(protocols -> BEARER + " "
-                                    + protocols.substring(BEARER.length() + 1).strip());
-        }
-
-        private static Optional<String> subprotocols(RequestHead head) {
-            return head.header("Sec-WebSocket-Protocol");
+                                    + protocols.substring(BEARER.length() + 1).strip()));
         }
 
         private static void put(Metadata headers, String name, String value) {

@@ -162,7 +162,7 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
 
         @Override
         public void refuse(Status status) {
-            send(GatewayJson.error(status));
+            send(GatewayJson.error(status, ""));
             close();
         }
 

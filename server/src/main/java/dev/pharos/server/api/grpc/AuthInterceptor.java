@@ -31,10 +31,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.GlobalEventExecutor;
-import io.netty.util.internal.ThreadExecutorMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -44,6 +41,11 @@ import org.jspecify.annotations.Nullable;
  * Authorizes, audits and counts every request of every call, by the {@link Rpc} table, and charges the call's memory
  * to its tenant. It must be the last interceptor. The writes that a call causes are limited, audited and counted by the
  * {@link dev.pharos.kvstore.operations.WriteGate}.
+ *
+ * <p>A service can't forget a check, because it only gets the requests that are allowed, and a member doesn't start
+ * with a method that the table lacks. Each call is wrapped in both directions: a listener, which runs on the call's
+ * event loop, checks the requests, and an {@link AuthorizedCall} checks again before each response, on whichever thread
+ * sends it.
  *
  * <p>A member may lag behind a login or a grant that the client has just made on another one. So before it refuses a
  * request, it catches up with the leader and checks once more.
@@ -116,8 +118,7 @@ public final class AuthInterceptor implements ServerInterceptor {
         Principal.Origin origin = credentials.originOf(method.getFullMethodName());
         CallAudit audit = auditLog == null || isCarrier ? null : new CallAudit(auditLog, origin, member.auth());
         Http2Call http2 = Http2Call.current();
-        EventExecutor loop =
-                Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), GlobalEventExecutor.INSTANCE);
+        EventExecutor loop = GrpcResponder.currentLoop();
         Tenant tenant = credentials.tenant(member.auth());
         ChargedCall<Q, A> charged = new ChargedCall<>(
                 call,

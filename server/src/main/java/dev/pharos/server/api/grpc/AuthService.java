@@ -1,6 +1,7 @@
 package dev.pharos.server.api.grpc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Principal;
@@ -49,7 +50,6 @@ import dev.pharos.wire.value.KeyRange;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The gRPC service {@code etcdserverpb.Auth}. */
@@ -77,26 +77,19 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> call) {
-        change(
-                command().setAuthEnable(request),
-                call,
-                header -> AuthEnableResponse.newBuilder().setHeader(header).build());
+        change(command().setAuthEnable(request), call, AuthEnableResponse.getDefaultInstance());
     }
 
     @Override
     public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> call) {
-        change(
-                command().setAuthDisable(request),
-                call,
-                header -> AuthDisableResponse.newBuilder().setHeader(header).build());
+        change(command().setAuthDisable(request), call, AuthDisableResponse.getDefaultInstance());
     }
 
     @Override
     public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> call) {
         read(
                 call,
-                (state, header) -> AuthStatusResponse.newBuilder()
-                        .setHeader(header)
+                state -> AuthStatusResponse.newBuilder()
                         .setEnabled(state.isEnabled())
                         .setAuthRevision(state.revision())
                         .build());
@@ -106,13 +99,14 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> call) {
         PasswordCommand add = (password, hash) -> command()
                 .setAuthUserAdd(request.toBuilder().setPassword(password).setHashedPassword(hash));
-        Function<ResponseHeader, AuthUserAddResponse> response =
-                header -> AuthUserAddResponse.newBuilder().setHeader(header).build();
+        AuthUserAddResponse response = AuthUserAddResponse.getDefaultInstance();
         if (request.getOptions().getNoPassword()) {
             change(add.with("", ""), call, response);
         } else {
             GrpcResponder.send(
-                    call, () -> setPassword(request, request.getPassword(), add).thenApply(response));
+                    call,
+                    () -> setPassword(request, request.getPassword(), add)
+                            .thenApply(header -> withHeader(response, header)));
         }
     }
 
@@ -129,9 +123,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                             ClientCredentials.currentPrincipal(),
                             set.with(auth.passwordForLog(""), request.getHashedPassword()))
                     : setPassword(request, request.getPassword(), set);
-            return changed.thenApply(header -> AuthUserChangePasswordResponse.newBuilder()
-                    .setHeader(header)
-                    .build());
+            return changed.thenApply(header -> withHeader(AuthUserChangePasswordResponse.getDefaultInstance(), header));
         });
     }
 
@@ -151,8 +143,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> call) {
         read(
                 call,
-                (state, header) -> AuthUserGetResponse.newBuilder()
-                        .setHeader(header)
+                state -> AuthUserGetResponse.newBuilder()
                         .addAllRoles(state.user(request.getName()).getRolesList())
                         .build());
     }
@@ -161,53 +152,36 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> call) {
         read(
                 call,
-                (state, header) -> AuthUserListResponse.newBuilder()
-                        .setHeader(header)
+                state -> AuthUserListResponse.newBuilder()
                         .addAllUsers(state.userNames())
                         .build());
     }
 
     @Override
     public void userDelete(AuthUserDeleteRequest request, StreamObserver<AuthUserDeleteResponse> call) {
-        change(
-                command().setAuthUserDelete(request),
-                call,
-                header -> AuthUserDeleteResponse.newBuilder().setHeader(header).build());
+        change(command().setAuthUserDelete(request), call, AuthUserDeleteResponse.getDefaultInstance());
     }
 
     @Override
     public void userGrantRole(AuthUserGrantRoleRequest request, StreamObserver<AuthUserGrantRoleResponse> call) {
-        change(
-                command().setAuthUserGrantRole(request),
-                call,
-                header ->
-                        AuthUserGrantRoleResponse.newBuilder().setHeader(header).build());
+        change(command().setAuthUserGrantRole(request), call, AuthUserGrantRoleResponse.getDefaultInstance());
     }
 
     @Override
     public void userRevokeRole(AuthUserRevokeRoleRequest request, StreamObserver<AuthUserRevokeRoleResponse> call) {
-        change(
-                command().setAuthUserRevokeRole(request),
-                call,
-                header -> AuthUserRevokeRoleResponse.newBuilder()
-                        .setHeader(header)
-                        .build());
+        change(command().setAuthUserRevokeRole(request), call, AuthUserRevokeRoleResponse.getDefaultInstance());
     }
 
     @Override
     public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> call) {
-        change(
-                command().setAuthRoleAdd(request),
-                call,
-                header -> AuthRoleAddResponse.newBuilder().setHeader(header).build());
+        change(command().setAuthRoleAdd(request), call, AuthRoleAddResponse.getDefaultInstance());
     }
 
     @Override
     public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> call) {
         read(
                 call,
-                (state, header) -> AuthRoleGetResponse.newBuilder()
-                        .setHeader(header)
+                state -> AuthRoleGetResponse.newBuilder()
                         .addAllPerm(shownPermissions(state, request.getRole()))
                         .build());
     }
@@ -221,18 +195,14 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> call) {
         read(
                 call,
-                (state, header) -> AuthRoleListResponse.newBuilder()
-                        .setHeader(header)
+                state -> AuthRoleListResponse.newBuilder()
                         .addAllRoles(state.roleNames())
                         .build());
     }
 
     @Override
     public void roleDelete(AuthRoleDeleteRequest request, StreamObserver<AuthRoleDeleteResponse> call) {
-        change(
-                command().setAuthRoleDelete(request),
-                call,
-                header -> AuthRoleDeleteResponse.newBuilder().setHeader(header).build());
+        change(command().setAuthRoleDelete(request), call, AuthRoleDeleteResponse.getDefaultInstance());
     }
 
     @Override
@@ -241,9 +211,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         change(
                 command().setAuthRoleGrantPermission(request),
                 call,
-                header -> AuthRoleGrantPermissionResponse.newBuilder()
-                        .setHeader(header)
-                        .build());
+                AuthRoleGrantPermissionResponse.getDefaultInstance());
     }
 
     @Override
@@ -252,23 +220,28 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         change(
                 command().setAuthRoleRevokePermission(request),
                 call,
-                header -> AuthRoleRevokePermissionResponse.newBuilder()
-                        .setHeader(header)
-                        .build());
+                AuthRoleRevokePermissionResponse.getDefaultInstance());
     }
 
     private static InternalRaftRequest.Builder command() {
         return InternalRaftRequest.newBuilder();
     }
 
-    private <T> void change(
-            InternalRaftRequest.Builder command, StreamObserver<T> call, Function<ResponseHeader, T> response) {
+    private <T extends Message> void change(InternalRaftRequest.Builder command, StreamObserver<T> call, T response) {
         GrpcResponder.send(
                 call,
-                () -> auth.change(ClientCredentials.currentPrincipal(), command).thenApply(response));
+                () -> auth.change(ClientCredentials.currentPrincipal(), command)
+                        .thenApply(header -> withHeader(response, header)));
     }
 
-    private <T> void read(StreamObserver<T> call, BiFunction<AuthState, ResponseHeader, T> response) {
-        GrpcResponder.send(call, () -> auth.read(response));
+    private <T extends Message> void read(StreamObserver<T> call, Function<AuthState, T> response) {
+        GrpcResponder.send(call, () -> auth.read((state, header) -> withHeader(response.apply(state), header)));
+    }
+
+    // A builder builds the type of message that it came from.
+    @SuppressWarnings("unchecked")
+    private static <T extends Message> T withHeader(T response, ResponseHeader header) {
+        FieldDescriptor field = response.getDescriptorForType().findFieldByName("header");
+        return (T) response.toBuilder().setField(field, header).build();
     }
 }

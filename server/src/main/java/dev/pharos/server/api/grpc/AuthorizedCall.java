@@ -1,6 +1,7 @@
 package dev.pharos.server.api.grpc;
 
 import com.google.common.collect.Lists;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.pharos.kvstore.auth.Access;
@@ -53,15 +54,24 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     private final @Nullable CallAudit audit;
     private final @Nullable CallUsage usage;
 
-    /** The state that was checked last. Guarded by {@code this}, like the fields below. */
+    /** The state that was checked last.  */
+    @GuardedBy("this")
     private @Nullable AuthState checked;
 
+    @GuardedBy("this")
     private boolean isServing;
+
+    @GuardedBy("this")
     private @Nullable Q read;
+
+    @GuardedBy("this")
     private String watcher = "";
+
+    @GuardedBy("this")
     private Optional<ByteString> watcherPassword = Optional.empty();
 
     /** Covers all watches that were created on this stream; null if there were none. */
+    @GuardedBy("this")
     private @Nullable UserPermissions watched;
 
     AuthorizedCall(
@@ -125,6 +135,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
 
     // States are immutable, and each change creates a new one.
     @SuppressWarnings("ReferenceEquality")
+    @GuardedBy("this")
     private void recheck(AuthState state) {
         if (state == checked) {
             return;
@@ -140,6 +151,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         }
     }
 
+    @GuardedBy("this")
     private Optional<ByteString> passwordOfWatcher(AuthState state) {
         return state.findUser(watcher).map(User::getPassword);
     }

@@ -1,12 +1,12 @@
 package dev.pharos.server.api.grpc;
 
+import com.google.common.base.Utf8;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CallHeaders;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ public final class ClientMetadataInterceptor implements ServerInterceptor {
 
     private @Nullable EtcdError refusal(Metadata headers) {
         byte[] version = headers.get(API_VERSION);
-        if (version != null && !isUtf8(version)) {
+        if (version != null && !Utf8.isWellFormed(version)) {
             return EtcdError.INVALID_CLIENT_API_VERSION;
         }
         return wantsLeader(headers) && !hasLeader.getAsBoolean() ? EtcdError.NO_LEADER : null;
@@ -44,26 +44,8 @@ public final class ClientMetadataInterceptor implements ServerInterceptor {
         return CallHeaders.isSet(headers, CallHeaders.HAS_LEADER);
     }
 
-    private static boolean isUtf8(byte[] text) {
-        for (byte each : text) {
-            if (each < 0) {
-                return isStrictUtf8(text);
-            }
-        }
-        return true;
-    }
-
-    private static boolean isStrictUtf8(byte[] text) {
-        try {
-            StandardCharsets.UTF_8.newDecoder().decode(java.nio.ByteBuffer.wrap(text));
-            return true;
-        } catch (CharacterCodingException malformed) {
-            return false;
-        }
-    }
-
     /** Passes the value on unchanged; gRPC's own marshaller replaces bytes that aren't ASCII. */
-    private static final class RawBytes implements io.grpc.Metadata.AsciiMarshaller<byte[]> {
+    private static final class RawBytes implements Metadata.AsciiMarshaller<byte[]> {
         @Override
         public String toAsciiString(byte[] value) {
             return new String(value, StandardCharsets.ISO_8859_1);

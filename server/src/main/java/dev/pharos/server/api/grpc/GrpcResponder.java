@@ -13,6 +13,10 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import io.netty.util.internal.ThreadExecutorMap;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -62,6 +66,11 @@ final class GrpcResponder {
         if (call instanceof ServerCallStreamObserver<?> server) {
             server.setOnCancelHandler(() -> {});
         }
+    }
+
+    /** Returns the event loop that runs the current call, or Netty's global executor on any other thread. */
+    static EventExecutor currentLoop() {
+        return Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), GlobalEventExecutor.INSTANCE);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.pharos.server.api.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.pharos.kvstore.operations.KvOperations;
+import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
 import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
@@ -59,37 +60,26 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> call) {
-        GrpcResponder.send(
-                call,
-                () -> kv.put(
-                        ClientCredentials.currentPrincipal(),
-                        request,
-                        GrpcResponder.trackMemory(kv.responseMemory(), call)));
+        GrpcResponder.send(call, () -> kv.put(ClientCredentials.currentPrincipal(), request, reserve(call)));
     }
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> call) {
-        GrpcResponder.send(
-                call,
-                () -> kv.deleteRange(
-                        ClientCredentials.currentPrincipal(),
-                        request,
-                        GrpcResponder.trackMemory(kv.responseMemory(), call)));
+        GrpcResponder.send(call, () -> kv.deleteRange(ClientCredentials.currentPrincipal(), request, reserve(call)));
     }
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
-        GrpcResponder.send(
-                call,
-                () -> kv.txn(
-                        ClientCredentials.currentPrincipal(),
-                        request,
-                        GrpcResponder.trackMemory(kv.responseMemory(), call)));
+        GrpcResponder.send(call, () -> kv.txn(ClientCredentials.currentPrincipal(), request, reserve(call)));
     }
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> call) {
         GrpcResponder.send(call, () -> kv.compact(ClientCredentials.currentPrincipal(), request));
+    }
+
+    private MemoryReservation reserve(StreamObserver<?> call) {
+        return GrpcResponder.trackMemory(kv.responseMemory(), call);
     }
 
     /** Parses all transactions that {@link TxnValidator} accepts, and rejects deeper ones with the same error. */
@@ -124,7 +114,10 @@ public final class KvService extends KVGrpc.KVImplBase {
             }
         }
 
-        /** Protobuf has no exception type for this. */
+        /**
+         * Protobuf has neither a type nor a field for this failure. Measuring the depth here would take a copy and a
+         * second pass over every transaction, because the stream can be read only once.
+         */
         private static boolean isTooDeep(StatusRuntimeException failure) {
             return failure.getCause() instanceof InvalidProtocolBufferException malformed
                     && String.valueOf(malformed.getMessage()).contains("too many levels of nesting");

@@ -10,9 +10,6 @@ import dev.pharos.wire.proto.pharospb.QueuesGrpc;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.netty.util.concurrent.GlobalEventExecutor;
-import io.netty.util.internal.ThreadExecutorMap;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The service {@code pharospb.Queues}. Each claim is a transaction of the caller, with its permissions and quotas. */
@@ -39,11 +36,8 @@ public final class QueueService extends QueuesGrpc.QueuesImplBase {
                     .asRuntimeException());
             return;
         }
-        CompletableFuture<ClaimResponse> response = claims.claim(
-                kv,
-                ClientCredentials.currentPrincipal(),
-                request,
-                Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), GlobalEventExecutor.INSTANCE));
+        CompletableFuture<ClaimResponse> response =
+                claims.claim(kv, ClientCredentials.currentPrincipal(), request, GrpcResponder.currentLoop());
         GrpcResponder.send(call, () -> response);
         ((ServerCallStreamObserver<ClaimResponse>) call)
                 .setOnCancelHandler(() -> response.completeExceptionally(EtcdError.CONTEXT_CANCELED.toException()));

@@ -11,18 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One chunk of a streamed range. Only the last chunk contains the header, whether there are more pairs, and the count.
  */
-final class RangeChunkMessage implements EncodedMessage {
-    private final List<Bytes> pairs;
-    private final @Nullable ResponseHeader header;
-    private final boolean more;
-    private final long count;
-
-    private RangeChunkMessage(List<Bytes> pairs, @Nullable ResponseHeader header, boolean more, long count) {
-        this.pairs = pairs;
-        this.header = header;
-        this.more = more;
-        this.count = count;
-    }
+record RangeChunkMessage(List<Bytes> pairs, @Nullable ResponseHeader header, boolean more, long count)
+        implements EncodedMessage {
 
     static RangeChunkMessage withoutTrailer(List<Bytes> pairs) {
         return new RangeChunkMessage(pairs, null, false, 0);

@@ -104,26 +104,22 @@ final class RangeStreamCall {
     /** Sends the next chunk and returns whether it was the last one. */
     private boolean sendChunk() {
         Failpoint.BEFORE_RANGE_STREAM_CHUNK.hit();
-        ReadView snapshot = view;
-        if (snapshot == null) {
-            snapshot = kv.view();
-            view = snapshot;
+        if (view == null) {
+            view = kv.view();
         }
         if (query.content() == Content.COUNT_ONLY) {
-            return sendLast(List.of(), false, snapshot.range(query).count(), snapshot);
+            return sendLast(List.of(), false, view.range(query).count(), view);
         }
-        RangeScan pairs = scan;
-        if (pairs == null) {
-            pairs = snapshot.scan(query);
-            scan = pairs;
+        if (scan == null) {
+            scan = view.scan(query);
         }
-        List<Bytes> chunk = pairs.isEnded() ? List.of() : pairs.next(chunkPairs, chunkBytes);
+        List<Bytes> chunk = scan.isEnded() ? List.of() : scan.next(chunkPairs, chunkBytes);
         adaptChunkSize(chunk);
-        if (!pairs.isEnded()) {
+        if (!scan.isEnded()) {
             call.onNext(new WrappedMessage(RANGE_RESPONSE_FIELD, RangeChunkMessage.withoutTrailer(chunk)));
             return false;
         }
-        return sendLast(chunk, pairs.hasMore(), pairs.count(), snapshot);
+        return sendLast(chunk, scan.hasMore(), scan.count(), view);
     }
 
     private boolean sendLast(List<Bytes> chunk, boolean more, long count, ReadView snapshot) {

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.grpc;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.pharos.kvstore.backup.Backup;
@@ -39,15 +40,10 @@ public final class SnapshotStreamer implements AutoCloseable {
     private final Supplier<Backup> backups;
     private final LongConsumer onSent;
     private final Semaphore permits = new Semaphore(MAX_STREAMS);
-    private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
-        Thread thread = new Thread(work, "snapshot-stream");
-        thread.setDaemon(true);
-        return thread;
-    });
-
-    SnapshotStreamer(Supplier<Backup> backups) {
-        this(backups, nanos -> {});
-    }
+    private final ExecutorService threads = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
+            .setNameFormat("snapshot-stream")
+            .setDaemon(true)
+            .build());
 
     /**
      * Creates the streamer.
@@ -65,11 +61,11 @@ public final class SnapshotStreamer implements AutoCloseable {
             call.onError(EtcdError.TOO_MANY_REQUESTS.toException());
             return;
         }
-        FlowControl flowControl = new FlowControl(call);
+        ChunkOutputStream chunks = new ChunkOutputStream(call);
         threads.execute(() -> {
             long startNanos = System.nanoTime();
             try (Backup backup = backups.get()) {
-                stream(backup, call, flowControl);
+                chunks.sendAll(backup);
                 onSent.accept(System.nanoTime() - startNanos);
             } catch (InterruptedIOException serverStopping) {
                 call.onError(EtcdError.STOPPED.toException());
@@ -85,18 +81,6 @@ public final class SnapshotStreamer implements AutoCloseable {
         });
     }
 
-    private static void stream(Backup backup, ServerCallStreamObserver<SnapshotResponse> call, FlowControl flowControl)
-            throws IOException {
-        MessageDigest digest = sha256();
-        ChunkOutputStream chunks = new ChunkOutputStream(backup.sizeBytes(), call, flowControl);
-        OutputStream out = new BufferedOutputStream(new DigestOutputStream(chunks, digest), CHUNK_BYTES);
-        backup.writeTo(out);
-        out.flush();
-        chunks.flushChunk();
-        chunks.send(digest.digest(), 0);
-        call.onCompleted();
-    }
-
     private static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
@@ -110,51 +94,28 @@ public final class SnapshotStreamer implements AutoCloseable {
         threads.shutdownNow();
     }
 
-    /** Blocks until the client has room for more. */
-    private static final class FlowControl {
+    /** Sends the written bytes in messages of equal size; the last one may be shorter. */
+    private static final class ChunkOutputStream extends OutputStream {
         private final ServerCallStreamObserver<SnapshotResponse> call;
+        private final byte[] chunk = new byte[CHUNK_BYTES];
+        private int filled;
+        private long remainingBytes;
 
-        FlowControl(ServerCallStreamObserver<SnapshotResponse> call) {
+        ChunkOutputStream(ServerCallStreamObserver<SnapshotResponse> call) {
             this.call = call;
             call.setOnReadyHandler(this::wake);
             call.setOnCancelHandler(this::wake);
         }
 
-        private synchronized void wake() {
-            notifyAll();
-        }
-
-        synchronized void awaitReady() throws IOException {
-            try {
-                long deadline = System.nanoTime() + CLIENT_TIMEOUT_NANOS;
-                while (!call.isReady() && !call.isCancelled()) {
-                    long remainingNanos = deadline - System.nanoTime();
-                    if (remainingNanos <= 0) {
-                        throw new IOException("the client does not read");
-                    }
-                    TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
-                }
-            } catch (InterruptedException serverStopping) {
-                throw new InterruptedIOException("the server stops");
-            }
-            if (call.isCancelled()) {
-                throw new IOException("the client has gone");
-            }
-        }
-    }
-
-    /** Sends the written bytes in messages of equal size; the last one may be shorter. */
-    private static final class ChunkOutputStream extends OutputStream {
-        private final ServerCallStreamObserver<SnapshotResponse> call;
-        private final FlowControl flowControl;
-        private final byte[] chunk = new byte[CHUNK_BYTES];
-        private int filled;
-        private long remainingBytes;
-
-        ChunkOutputStream(long total, ServerCallStreamObserver<SnapshotResponse> call, FlowControl flowControl) {
-            this.remainingBytes = total;
-            this.call = call;
-            this.flowControl = flowControl;
+        void sendAll(Backup backup) throws IOException {
+            MessageDigest digest = sha256();
+            remainingBytes = backup.sizeBytes();
+            OutputStream out = new BufferedOutputStream(new DigestOutputStream(this, digest), CHUNK_BYTES);
+            backup.writeTo(out);
+            out.flush();
+            flushChunk();
+            send(digest.digest(), 0);
+            call.onCompleted();
         }
 
         @Override
@@ -176,7 +137,7 @@ public final class SnapshotStreamer implements AutoCloseable {
             }
         }
 
-        void flushChunk() throws IOException {
+        private void flushChunk() throws IOException {
             if (filled > 0) {
                 byte[] blob = Arrays.copyOf(chunk, filled);
                 remainingBytes -= filled;
@@ -185,14 +146,37 @@ public final class SnapshotStreamer implements AutoCloseable {
             }
         }
 
-        void send(byte[] blob, long remainingBytes) throws IOException {
-            flowControl.awaitReady();
+        private void send(byte[] blob, long remainingBytes) throws IOException {
+            awaitReady();
             ByteString bytes = UnsafeByteOperations.unsafeWrap(blob);
             call.onNext(SnapshotResponse.newBuilder()
                     .setBlob(bytes)
                     .setRemainingBytes(remainingBytes)
                     .setVersion(EtcdVersions.STORAGE)
                     .build());
+        }
+
+        private synchronized void wake() {
+            notifyAll();
+        }
+
+        /** Blocks until the client has room for more. */
+        private synchronized void awaitReady() throws IOException {
+            try {
+                long deadline = System.nanoTime() + CLIENT_TIMEOUT_NANOS;
+                while (!call.isReady() && !call.isCancelled()) {
+                    long remainingNanos = deadline - System.nanoTime();
+                    if (remainingNanos <= 0) {
+                        throw new IOException("the client does not read");
+                    }
+                    TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
+                }
+            } catch (InterruptedException serverStopping) {
+                throw new InterruptedIOException("the server stops");
+            }
+            if (call.isCancelled()) {
+                throw new IOException("the client has gone");
+            }
         }
     }
 }

@@ -16,7 +16,6 @@ import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import java.util.function.Supplier;
 
@@ -41,21 +40,11 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
 
     public ServerServiceDefinition definition() {
         return new ServiceOverride(super.bindService())
-                .replace(WATCH, handler())
+                .replace(WATCH, this::openWatchStream)
                 .build();
     }
 
-    /** A handler of its own instead of the generated one, because the stream depends on the metadata of the call. */
-    private ServerCallHandler<WatchRequest, EncodedMessage> handler() {
-        return new ServerCallHandler<>() {
-            @Override
-            public ServerCall.Listener<WatchRequest> startCall(
-                    ServerCall<WatchRequest, EncodedMessage> call, Metadata headers) {
-                return openWatchStream(call, headers);
-            }
-        };
-    }
-
+    /** Replaces the generated handler, because the stream depends on the metadata of the call. */
     private ServerCall.Listener<WatchRequest> openWatchStream(
             ServerCall<WatchRequest, EncodedMessage> call, Metadata headers) {
         LeaderRequirement need = ClientMetadataInterceptor.wantsLeader(headers)

@@ -3,6 +3,7 @@ package dev.pharos.server.api.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageOrBuilder;
 import dev.pharos.kvstore.auth.Principal;
+import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.WriteGate;
 import dev.pharos.kvstore.quota.RequestedChanges;
@@ -58,12 +59,11 @@ public record WriteRecorder(MemberContext member, Optional<AuditLog> auditLog, T
 
     private boolean changesKeys(InternalRaftRequestOrBuilder command) {
         RequestedChanges changes = RequestedChanges.of(command);
+        LeaseStore leases = member.applied().leases();
         return !changes.puts().isEmpty()
                 || !changes.deletions().isEmpty()
                 || (command.hasLeaseRevoke()
-                        && !member.applied()
-                                .leases()
-                                .unsortedKeysOf(command.getLeaseRevoke().getID())
+                        && !leases.unsortedKeysOf(command.getLeaseRevoke().getID())
                                 .isEmpty());
     }
 
@@ -87,9 +87,8 @@ public record WriteRecorder(MemberContext member, Optional<AuditLog> auditLog, T
 
         void add(Principal principal, MessageOrBuilder request, @Nullable Object response) {
             if (request instanceof RequestOrBuilder v2) {
-                write(
-                        ByteString.EMPTY,
-                        (long) v2.getPathBytes().size() + v2.getValBytes().size());
+                long bytes = (long) v2.getPathBytes().size() + v2.getValBytes().size();
+                write(ByteString.EMPTY, bytes);
             } else if (!(request instanceof InternalRaftRequestOrBuilder command)) {
                 write(ByteString.EMPTY, 0);
             } else if (response instanceof TxnResponse result) {

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.http;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.network.ListenerProtocols.HttpPipeline;
@@ -19,7 +20,6 @@ import dev.pharos.server.observation.health.VersionPage;
 import dev.pharos.wire.internal.Tenant;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -36,9 +36,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Routes HTTP/1.1 requests to the pages for monitoring, the JSON gateway, the v2 API and the console. Each kind of
- * listener has its own router. Immutable.
+ * listener has its own router. Immutable; requests run on the event loops of their connections, and slow pages are
+ * written on the executor that the server provides.
  */
 public final class HttpRouter implements RequestHandler {
+    private static final System.Logger LOG = System.getLogger(HttpRouter.class.getName());
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
     private static final String VARS_TYPE = "application/json; charset=utf-8";
     private static final String COMMON_NAME_IGNORED =
@@ -79,7 +81,7 @@ public final class HttpRouter implements RequestHandler {
     public static HttpRouter forClients(Monitoring monitoring, Optional<JsonGateway> gateway, HttpAccessPolicy access) {
         Map<String, RequestHandler> pages = monitoringPages(monitoring);
         pages.put("/version", new VersionPage(monitoring.member()));
-        pages.put("/debug/vars", new BackgroundPageHandler(VARS_TYPE, DebugVars::write, monitoring.executor()));
+        pages.put("/debug/vars", slowPage(VARS_TYPE, HttpRouter::writeDebugVars, monitoring.executor()));
         return new HttpRouter(pages, gateway, Optional.empty(), Optional.empty(), access);
     }
 
@@ -104,7 +106,7 @@ public final class HttpRouter implements RequestHandler {
         Map<String, RequestHandler> pages =
                 new HashMap<>(new ProbeHandlers(monitoring.member(), monitoring.listener()).pages());
         pages.put("/health", new HealthPage(monitoring.member(), monitoring.listener()));
-        pages.put("/metrics", new BackgroundPageHandler(METRICS_TYPE, monitoring.metrics(), monitoring.executor()));
+        pages.put("/metrics", slowPage(METRICS_TYPE, monitoring.metrics(), monitoring.executor()));
         return pages;
     }
 
@@ -133,8 +135,7 @@ public final class HttpRouter implements RequestHandler {
         }
         access.addCorsHeaders(exchange);
         if (exchange.head().method().equals("OPTIONS")) {
-            exchange.respond(CompleteHttpResponse.empty(200));
-            return ExchangeListener.IGNORING;
+            return exchange.respondAtOnce(CompleteHttpResponse.empty(200));
         }
         return route(exchange);
     }
@@ -152,8 +153,7 @@ public final class HttpRouter implements RequestHandler {
         String path = exchange.head().path();
         if (gateway.isPresent() && (path.startsWith(GATEWAY) || path.startsWith(BETA_GATEWAY))) {
             if (exchange.tlsSession().filter(access.namesUser()).isPresent()) {
-                exchange.respond(CompleteHttpResponse.error(400, COMMON_NAME_IGNORED));
-                return ExchangeListener.IGNORING;
+                return exchange.respondAtOnce(CompleteHttpResponse.error(400, COMMON_NAME_IGNORED));
             }
             return gateway.get().begin(exchange, GATEWAY + path.substring(path.indexOf('/', 1) + 1));
         }
@@ -161,11 +161,7 @@ public final class HttpRouter implements RequestHandler {
     }
 
     private static ExchangeListener handle(HttpServerExchange exchange, @Nullable RequestHandler page) {
-        if (page != null) {
-            return page.handle(exchange);
-        }
-        exchange.respond(CompleteHttpResponse.notFound());
-        return ExchangeListener.IGNORING;
+        return page != null ? page.handle(exchange) : exchange.respondAtOnce(CompleteHttpResponse.notFound());
     }
 
     /** Writes the content of a page. Called on the executor for slow pages. */
@@ -174,69 +170,47 @@ public final class HttpRouter implements RequestHandler {
         void write(OutputStream out) throws IOException;
     }
 
-    /** Handles requests for a page that is slow to write, on an executor instead of the event loop. */
-    private static final class BackgroundPageHandler implements RequestHandler {
-        private static final System.Logger LOG = System.getLogger(BackgroundPageHandler.class.getName());
-
-        private final String contentType;
-        private final PageContent content;
-        private final FairExecutor executor;
-
-        BackgroundPageHandler(String contentType, PageContent content, FairExecutor executor) {
-            this.contentType = contentType;
-            this.content = content;
-            this.executor = executor;
-        }
-
-        @Override
-        public ExchangeListener handle(HttpServerExchange exchange) {
+    /** Returns a handler that writes a page on an executor instead of the event loop. */
+    private static RequestHandler slowPage(String contentType, PageContent content, FairExecutor executor) {
+        return exchange -> {
             try {
-                executor.of(Tenant.of(exchange.remoteAddress())).execute(() -> write(exchange));
+                executor.of(Tenant.of(exchange.remoteAddress()))
+                        .execute(() -> exchange.respond(render(contentType, content)));
             } catch (RejectedExecutionException busy) {
                 exchange.respond(CompleteHttpResponse.error(503, "503 Service Unavailable"));
             }
             return ExchangeListener.IGNORING;
-        }
-
-        private void write(HttpServerExchange exchange) {
-            ByteBuf body = Unpooled.buffer();
-            try (ByteBufOutputStream out = new ByteBufOutputStream(body)) {
-                content.write(out);
-            } catch (IOException | RuntimeException broken) {
-                LOG.log(System.Logger.Level.ERROR, "cannot write a page", broken);
-                exchange.respond(CompleteHttpResponse.error(500, "500 Internal Server Error"));
-                return;
-            }
-            exchange.respond(CompleteHttpResponse.of(200, contentType, body));
-        }
+        };
     }
 
-    /** Writes the page {@code /debug/vars}: variables of the process, in the format of Go's {@code expvar} package. */
-    private static final class DebugVars {
-        /** Writes the variables. The command line contains only the program, because arguments may contain secrets. */
-        static void write(OutputStream out) throws IOException {
-            MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-            long collections = ManagementFactory.getGarbageCollectorMXBeans().stream()
-                    .mapToLong(GarbageCollectorMXBean::getCollectionCount)
-                    .sum();
-            ByteBuf command = Unpooled.buffer();
-            ProtobufJsonWriter.string(ProcessHandle.current().info().command().orElse("java"), command);
-            ByteBuf page = Unpooled.buffer();
-            ByteBufUtil.writeAscii(page, "{\n\"cmdline\": [");
-            page.writeBytes(command);
-            ByteBufUtil.writeAscii(page, "],\n\"file_descriptor_limit\": " + descriptorLimit());
-            ByteBufUtil.writeAscii(
-                    page,
-                    ",\n\"memstats\": {\"HeapAlloc\":" + heap.getUsed() + ",\"HeapSys\":" + heap.getCommitted()
-                            + ",\"NumGC\":" + collections + "}\n}\n");
-            out.write(page.toString(StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
+    private static CompleteHttpResponse render(String contentType, PageContent content) {
+        ByteBuf body = Unpooled.buffer();
+        try (ByteBufOutputStream out = new ByteBufOutputStream(body)) {
+            content.write(out);
+        } catch (IOException | RuntimeException broken) {
+            LOG.log(System.Logger.Level.ERROR, "cannot write a page", broken);
+            return CompleteHttpResponse.error(500, "500 Internal Server Error");
         }
+        return CompleteHttpResponse.of(200, contentType, body);
+    }
 
-        private static long descriptorLimit() {
-            return ManagementFactory.getOperatingSystemMXBean()
-                            instanceof com.sun.management.UnixOperatingSystemMXBean unix
-                    ? unix.getMaxFileDescriptorCount()
-                    : 0;
-        }
+    /**
+     * Writes {@code /debug/vars} in the format of Go's {@code expvar} package. The command line contains only the
+     * program, because arguments may contain secrets.
+     */
+    private static void writeDebugVars(OutputStream out) throws IOException {
+        MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+        long collections = ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .sum();
+        long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : 0;
+        ByteBuf command = Unpooled.buffer();
+        ProtobufJsonWriter.string(ProcessHandle.current().info().command().orElse("java"), command);
+        String page = "{\n\"cmdline\": [" + command.toString(StandardCharsets.UTF_8) + "],\n\"file_descriptor_limit\": "
+                + descriptors + ",\n\"memstats\": {\"HeapAlloc\":" + heap.getUsed() + ",\"HeapSys\":"
+                + heap.getCommitted() + ",\"NumGC\":" + collections + "}\n}\n";
+        out.write(page.getBytes(StandardCharsets.UTF_8));
     }
 }

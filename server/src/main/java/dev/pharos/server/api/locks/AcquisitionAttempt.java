@@ -16,10 +16,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to acquire a lock or to win an election: enqueues a key and waits until it is the oldest. All steps run
- * in one synchronization context, so the fields need no lock.
+ * One attempt to acquire a lock or to win an election: enqueues a key and waits until it is the oldest.
  *
- * <p>If the attempt fails or is canceled before that, it deletes its key.
+ * <pre>
+ *   no lease ---granted---> enqueuing ---older keys---> waiting ---none older---> acquired
+ *                              |                       |     ^
+ *                              |                       +--+--+ one of them deleted: check again
+ *                              +---none older---> acquired
+ * </pre>
+ *
+ * <p>Each contender puts a key under a prefix; the oldest key by create revision holds the lock or leads. A contender
+ * waits only for the key right before its own, so that a release wakes one contender and not all of them, and its own
+ * key, so that it notices when its lease expires. If the attempt fails or is canceled before its turn, it deletes its
+ * key.
+ *
+ * <p>Nothing blocks. The steps run one at a time in a synchronization context, on the threads that deliver the
+ * responses, so the fields need no lock.
  */
 final class AcquisitionAttempt {
     /** TTL of the lease that is created for a caller that brings none. */

@@ -35,17 +35,15 @@ record LockQueueKeys(ByteString name) {
     }
 
     RangeRequest oldestKeyRequest() {
-        return requestByAge(RangeRequest.SortOrder.ASCEND).build();
-    }
 
-    private RangeRequest.Builder requestByAge(RangeRequest.SortOrder order) {
         KeyRange range = range();
         return RangeRequest.newBuilder()
                 .setKey(range.key().toByteString())
                 .setRangeEnd(range.rangeEnd().toByteString())
                 .setSortTarget(RangeRequest.SortTarget.CREATE)
-                .setSortOrder(order)
-                .setLimit(1);
+                .setSortOrder(RangeRequest.SortOrder.ASCEND)
+                .setLimit(1)
+                .build();
     }
 
     /**
@@ -56,7 +54,7 @@ record LockQueueKeys(ByteString name) {
                 .addCompare(compareCreateRevision(key, 0))
                 .addSuccess(put(key, value, lease))
                 .addSuccess(toOperation(oldestKeyRequest()))
-                .addFailure(toOperation(keyRequest(key)))
+                .addFailure(toOperation(RangeRequest.newBuilder().setKey(key).build()))
                 .addFailure(toOperation(oldestKeyRequest()))
                 .build();
     }
@@ -94,10 +92,6 @@ record LockQueueKeys(ByteString name) {
     /** Returns the key of a pair as a copy. The original may share its memory with the value, which isn't charged. */
     static KeyRange rangeOf(KeyValue pair) {
         return KeyRange.single(Bytes.wrapUnsafe(pair.getKey().toByteArray()));
-    }
-
-    private static RangeRequest keyRequest(ByteString key) {
-        return RangeRequest.newBuilder().setKey(key).build();
     }
 
     private static Compare compareCreateRevision(ByteString key, long revision) {

@@ -36,15 +36,11 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
     @Override
     public void awaitTurn(TurnRequest request, StreamObserver<TurnResponse> call) {
         if (request.getCreateRevision() < FIRST_REVISION) {
-            call.onError(Status.INVALID_ARGUMENT
-                    .withDescription("no key has the create revision " + request.getCreateRevision())
-                    .asRuntimeException());
+            refuse(call, "no key has the create revision " + request.getCreateRevision());
             return;
         }
         if (request.getPartsCount() > MAX_PARTS) {
-            call.onError(Status.INVALID_ARGUMENT
-                    .withDescription("a queue has at most " + MAX_PARTS + " parts")
-                    .asRuntimeException());
+            refuse(call, "a queue has at most " + MAX_PARTS + " parts");
             return;
         }
         QueueMembership queue = new QueueMembership(
@@ -53,12 +49,9 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
         Contender own = new Contender(queue, Bytes.fromByteString(request.getKey()), request.getCreateRevision());
         CompletableFuture<ResponseHeader> turn = clientFactory.get().awaitTurn(own, Freshness.SERIALIZABLE);
         Runnable cancel = () -> turn.completeExceptionally(EtcdError.CONTEXT_CANCELED.toException());
-        StageResponder.respondCancellable(
-                new CancellableResult<>(turn, cancel)
-                        .map(header ->
-                                TurnResponse.newBuilder().setHeader(header).build()),
-                call,
-                TurnService::toStatus);
+        new CancellableResult<>(turn, cancel)
+                .map(header -> TurnResponse.newBuilder().setHeader(header).build())
+                .respondTo(call, TurnService::toStatus);
     }
 
     @Override
@@ -67,13 +60,14 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
                 || request.getKeysCount() == 0
                 || request.getKeysCount() > MAX_KEYS
                 || request.getKeysList().contains(ByteString.EMPTY)) {
-            call.onError(Status.INVALID_ARGUMENT
-                    .withDescription("a release needs one or two keys, and their create revision")
-                    .asRuntimeException());
+            refuse(call, "a release needs one or two keys, and their create revision");
             return;
         }
-        StageResponder.respondCancellable(
-                new CancellableResult<>(clientFactory.get().release(request), () -> {}), call, TurnService::toStatus);
+        CancellableResult.of(clientFactory.get().release(request)).respondTo(call, TurnService::toStatus);
+    }
+
+    private static void refuse(StreamObserver<?> call, String reason) {
+        call.onError(Status.INVALID_ARGUMENT.withDescription(reason).asRuntimeException());
     }
 
     /** etcd's lock service reports most errors as {@code UNKNOWN}, which clients take for a member in trouble. */

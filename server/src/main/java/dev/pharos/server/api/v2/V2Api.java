@@ -1,8 +1,6 @@
 package dev.pharos.server.api.v2;
 
-import com.google.gson.JsonObject;
 import dev.pharos.kvstore.cluster.ClusterMember;
-import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.operations.ClusterOperations;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.V2Operations;
@@ -10,6 +8,7 @@ import dev.pharos.kvstore.v2store.V2Event.Action;
 import dev.pharos.kvstore.v2store.V2Listing.Scope;
 import dev.pharos.kvstore.v2store.V2Statistics;
 import dev.pharos.runtime.budget.FairExecutor;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
@@ -24,7 +23,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 
-/** Handles the requests under {@code /v2/}. Thread-safe. */
+/**
+ * Handles the requests under {@code /v2/}, with one handler each for keys, members, statistics and users. They don't
+ * pass through gRPC, so each {@link V2Call} authorizes and audits its request itself.
+ *
+ * <p>Thread-safe. The event loop of a connection owns its request. Directories are read on the threads for long reads,
+ * and users and roles are changed on the thread {@code v2-auth}.
+ */
 public final class V2Api implements RequestHandler, AutoCloseable {
 
     /** The limit for the JSON of a member, a user or a role. */
@@ -95,15 +100,13 @@ public final class V2Api implements RequestHandler, AutoCloseable {
     public ExchangeListener handle(HttpServerExchange exchange) {
         for (Route route : routes) {
             if (route.matches(exchange.head().path())) {
-                if (route.methods().contains(exchange.head().method())) {
-                    return V2Call.begin(exchange, route, shared);
-                }
-                exchange.respond(CompleteHttpResponse.methodNotAllowed(String.join(",", route.methods())));
-                return ExchangeListener.IGNORING;
+                return route.methods().contains(exchange.head().method())
+                        ? V2Call.begin(exchange, route, shared)
+                        : exchange.respondAtOnce(
+                                CompleteHttpResponse.methodNotAllowed(String.join(",", route.methods())));
             }
         }
-        exchange.respond(CompleteHttpResponse.notFound());
-        return ExchangeListener.IGNORING;
+        return exchange.respondAtOnce(CompleteHttpResponse.notFound());
     }
 
     /** The number of open watches. */
@@ -137,57 +140,52 @@ public final class V2Api implements RequestHandler, AutoCloseable {
             }
         }
 
-        private JsonObject self(MemberContext member) {
-            ClusterState cluster = member.applied().cluster().state();
+        private JsonBuilder self(MemberContext member) {
+            Optional<ClusterMember> self = member.applied().cluster().state().member(member.memberId());
             long leader = member.status().leader();
             Instant leaderSince = peers.leaderSince();
-            JsonObject leaderInfo = new JsonObject();
-            leaderInfo.addProperty("leader", leader == 0 ? "" : Long.toHexString(leader));
-            leaderInfo.addProperty("uptime", GoDuration.format(Duration.between(leaderSince, Instant.now())));
-            leaderInfo.addProperty("startTime", leaderSince.toString());
-            JsonObject json = new JsonObject();
-            json.addProperty(
-                    "name",
-                    cluster.member(member.memberId()).map(ClusterMember::name).orElse(""));
-            json.addProperty("id", Long.toHexString(member.memberId()));
-            json.addProperty("state", leader == member.memberId() ? "StateLeader" : "StateFollower");
-            json.addProperty("startTime", peers.start().toString());
-            json.add("leaderInfo", leaderInfo);
+            JsonBuilder leaderInfo = new JsonBuilder()
+                    .with("leader", leader == 0 ? "" : Long.toHexString(leader))
+                    .with("uptime", GoDuration.format(Duration.between(leaderSince, Instant.now())))
+                    .with("startTime", leaderSince.toString());
+            JsonBuilder json = new JsonBuilder()
+                    .with("name", self.map(ClusterMember::name).orElse(""))
+                    .with("id", Long.toHexString(member.memberId()))
+                    .with("state", leader == member.memberId() ? "StateLeader" : "StateFollower")
+                    .with("startTime", peers.start().toString())
+                    .with("leaderInfo", leaderInfo);
             peers.addTraffic(json);
             return json;
         }
 
-        private JsonObject leader(MemberContext member) {
+        private JsonBuilder leader(MemberContext member) {
             if (!member.isLeader()) {
                 throw new V2HttpException(403, "not current leader");
             }
-            JsonObject followers = new JsonObject();
+            JsonBuilder followers = new JsonBuilder();
             for (ClusterMember other : member.applied().cluster().state().sorted()) {
                 if (other.id() != member.memberId()) {
-                    followers.add(other.hexId(), peers.followerJson(other.id()));
+                    followers.with(other.hexId(), peers.followerJson(other.id()));
                 }
             }
-            JsonObject json = new JsonObject();
-            json.addProperty("leader", Long.toHexString(member.memberId()));
-            json.add("followers", followers);
-            return json;
+            return JsonBuilder.object("leader", Long.toHexString(member.memberId()))
+                    .with("followers", followers);
         }
 
-        private JsonObject store(V2Statistics statistics) {
+        private JsonBuilder store(V2Statistics statistics) {
             V2Statistics.Counts<Scope> reads = statistics.reads();
-            JsonObject json = new JsonObject();
-            json.addProperty("getsSuccess", reads.successes(Scope.CHILDREN) + reads.successes(Scope.DESCENDANTS));
-            json.addProperty("getsFail", reads.failures(Scope.CHILDREN) + reads.failures(Scope.DESCENDANTS));
+            JsonBuilder json = new JsonBuilder()
+                    .with("getsSuccess", reads.successes(Scope.CHILDREN) + reads.successes(Scope.DESCENDANTS))
+                    .with("getsFail", reads.failures(Scope.CHILDREN) + reads.failures(Scope.DESCENDANTS));
             for (Action action : Action.values()) {
                 if (action != Action.EXPIRE) {
                     String name = action == Action.SET ? "sets" : action.label();
-                    json.addProperty(name + "Success", statistics.writes().successes(action));
-                    json.addProperty(name + "Fail", statistics.writes().failures(action));
+                    json.with(name + "Success", statistics.writes().successes(action));
+                    json.with(name + "Fail", statistics.writes().failures(action));
                 }
             }
-            json.addProperty("expireCount", statistics.writes().successes(Action.EXPIRE));
-            json.addProperty("watchers", watchCount.getAsInt());
-            return json;
+            return json.with("expireCount", statistics.writes().successes(Action.EXPIRE))
+                    .with("watchers", watchCount.getAsInt());
         }
     }
 

@@ -1,13 +1,11 @@
 package dev.pharos.server.api.v2;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
+import com.google.common.collect.Lists;
 import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.Principal;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.v2.V2Api.V2HttpException;
 import dev.pharos.server.api.v2.V2UserStore.Permissions;
 import dev.pharos.server.api.v2.V2UserStore.Role;
@@ -15,6 +13,7 @@ import dev.pharos.server.api.v2.V2UserStore.User;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.security.Authenticator;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +49,7 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
         List<String> path = call.pathBelowRoute();
         if (path.equals(List.of("enable")) && call.head().isGet()) {
             call.login().requireUser();
-            call.respond(200, V2JsonFields.object("enabled", new JsonPrimitive(store.isEnabled())));
+            call.respond(200, JsonBuilder.object("enabled", store.isEnabled()));
             return;
         }
         call.login().requireRoot();
@@ -108,38 +107,35 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
         return done();
     }
 
-    private JsonObject listUsers() {
-        JsonArray users = new JsonArray();
+    private JsonBuilder listUsers() {
+        List<JsonBuilder> users = new ArrayList<>();
         long bytes = 0;
         for (User user : store.users()) {
-            JsonObject json = withRoles(user);
+            JsonBuilder json = withRoles(user);
             bytes += json.toString().length();
             V2UserStore.requireListable(bytes);
             users.add(json);
         }
-        return V2JsonFields.object("users", users.isEmpty() ? JsonNull.INSTANCE : users);
+        return JsonBuilder.object("users", users.isEmpty() ? JsonNull.INSTANCE : users);
     }
 
-    private JsonObject getUser(String name) {
+    private JsonBuilder getUser(String name) {
         User user = store.findUser(name).orElseThrow(() -> missing("User", name));
         user.allRoles().forEach(this::requireRole);
         return withRoles(user);
     }
 
-    private JsonObject withRoles(User user) {
-        JsonArray roles = new JsonArray();
+    private JsonBuilder withRoles(User user) {
+        List<JsonBuilder> roles = new ArrayList<>();
         long bytes = 0;
         for (String name : user.allRoles()) {
-            Optional<JsonObject> role = store.findRole(name).map(Role::toJson);
+            Optional<JsonBuilder> role = store.findRole(name).map(Role::toJson);
             bytes += role.toString().length();
             V2UserStore.requireListable(bytes);
             role.ifPresent(roles::add);
         }
-        JsonObject json = V2JsonFields.object("user", new JsonPrimitive(user.name()));
-        if (!roles.isEmpty()) {
-            json.add("roles", roles);
-        }
-        return json;
+        JsonBuilder json = JsonBuilder.object("user", user.name());
+        return roles.isEmpty() ? json : json.with("roles", roles);
     }
 
     private CompleteHttpResponse putUser(Principal principal, String name, V2JsonFields request) {
@@ -196,10 +192,8 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
         return done();
     }
 
-    private JsonObject listRoles() {
-        JsonArray roles = new JsonArray();
-        store.roles().forEach(role -> roles.add(role.toJson()));
-        return V2JsonFields.object("roles", roles);
+    private JsonBuilder listRoles() {
+        return JsonBuilder.object("roles", Lists.transform(store.roles(), Role::toJson));
     }
 
     private Role requireRole(String name) {
@@ -264,7 +258,7 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
         return new V2HttpException(404, "auth: " + kind + " " + name + " does not exist.");
     }
 
-    private static CompleteHttpResponse json(int status, JsonElement body) {
+    private static CompleteHttpResponse json(int status, JsonBuilder body) {
         return CompleteHttpResponse.json(status, body + "\n");
     }
 

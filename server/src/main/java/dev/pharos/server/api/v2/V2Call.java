@@ -1,7 +1,5 @@
 package dev.pharos.server.api.v2;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.auth.Principal;
@@ -10,6 +8,7 @@ import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.kvstore.v2store.V2Exception.Code;
 import dev.pharos.kvstore.v2store.V2Json;
 import dev.pharos.kvstore.v2store.V2Listing.Scope;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.v2.V2Api.V2HttpException;
 import dev.pharos.server.api.v2.V2Authorizer.DeniedException;
 import dev.pharos.server.api.v2.V2Authorizer.Login;
@@ -205,7 +204,7 @@ final class V2Call extends BodyAggregator {
         exchange.addHeader(INDEX_HEADER, Long.toString(storeIndex));
     }
 
-    void respond(int status, JsonElement json) {
+    void respond(int status, JsonBuilder json) {
         respond(status, json + "\n");
     }
 
@@ -296,10 +295,9 @@ final class V2Call extends BodyAggregator {
     }
 
     private void respond(int status, String message, String explanation) {
-        JsonObject json = new JsonObject();
-        json.addProperty("message", message);
+        JsonBuilder json = JsonBuilder.object("message", message);
         if (!explanation.isEmpty()) {
-            json.addProperty("explanation", explanation);
+            json.with("explanation", explanation);
         }
         respond(status, json.toString());
     }

@@ -9,9 +9,11 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.v2.V2Api.V2HttpException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +62,7 @@ record V2JsonFields(JsonObject json) {
     }
 
     List<String> texts(String name) {
-        List<String> texts = textsOrNull(name);
-        return texts == null ? List.of() : texts;
+        return Objects.requireNonNullElse(textsOrNull(name), List.of());
     }
 
     @Nullable
@@ -78,18 +79,8 @@ record V2JsonFields(JsonObject json) {
                 field(name).map(value -> as(JsonObject.class, value)).orElseGet(JsonObject::new));
     }
 
+    /** Go writes null for a list that was never set. */
     static JsonElement array(@Nullable List<String> texts) {
-        if (texts == null) {
-            return JsonNull.INSTANCE;
-        }
-        JsonArray array = new JsonArray();
-        texts.forEach(array::add);
-        return array;
-    }
-
-    static JsonObject object(String name, JsonElement value) {
-        JsonObject object = new JsonObject();
-        object.add(name, value);
-        return object;
+        return texts == null ? JsonNull.INSTANCE : JsonBuilder.toJson(texts);
     }
 }

@@ -1,13 +1,13 @@
 package dev.pharos.server.api.v2;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.google.common.collect.Lists;
 import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.ClusterOperations;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.v2.V2Api.V2HttpException;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.wire.internal.CompletionCause;
@@ -18,17 +18,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Handles {@code /v2/members} and {@code /v2/machines}. Thread-safe. */
-final class V2MembersHandler implements V2Api.Handler {
+record V2MembersHandler(MemberContext member, ClusterOperations cluster) implements V2Api.Handler {
 
     static final String PATH = "/v2/members";
-
-    private final MemberContext member;
-    private final ClusterOperations cluster;
-
-    V2MembersHandler(MemberContext member, ClusterOperations cluster) {
-        this.member = member;
-        this.cluster = cluster;
-    }
 
     @Override
     public void handle(V2Call call, byte[] body) {
@@ -61,7 +53,7 @@ final class V2MembersHandler implements V2Api.Handler {
         call.respond(CompleteHttpResponse.of(200, CompleteHttpResponse.TEXT, urls));
     }
 
-    private JsonObject get(String name) {
+    private JsonBuilder get(String name) {
         if (name.equals("leader")) {
             return json(state().member(member.status().leader())
                     .orElseThrow(() -> new V2HttpException(503, "During election")));
@@ -69,9 +61,7 @@ final class V2MembersHandler implements V2Api.Handler {
         if (!name.isEmpty()) {
             throw new V2HttpException(404, "Not found");
         }
-        JsonArray members = new JsonArray();
-        state().sorted().forEach(each -> members.add(json(each)));
-        return V2JsonFields.object("members", members);
+        return JsonBuilder.object("members", Lists.transform(state().sorted(), V2MembersHandler::json));
     }
 
     private void add(V2Call call, List<String> peerUrls) {
@@ -141,12 +131,11 @@ final class V2MembersHandler implements V2Api.Handler {
         return member.applied().cluster().state();
     }
 
-    private static JsonObject json(ClusterMember member) {
-        JsonObject json = new JsonObject();
-        json.addProperty("id", member.hexId());
-        json.addProperty("name", member.name());
-        json.add("peerURLs", V2JsonFields.array(member.peerUrls()));
-        json.add("clientURLs", V2JsonFields.array(member.clientUrls()));
-        return json;
+    private static JsonBuilder json(ClusterMember member) {
+        return new JsonBuilder()
+                .with("id", member.hexId())
+                .with("name", member.name())
+                .with("peerURLs", member.peerUrls())
+                .with("clientURLs", member.clientUrls());
     }
 }

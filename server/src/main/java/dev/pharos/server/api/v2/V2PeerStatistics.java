@@ -1,6 +1,5 @@
 package dev.pharos.server.api.v2;
 
-import com.google.gson.JsonObject;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Append;
@@ -8,6 +7,7 @@ import dev.pharos.raft.model.RaftMessage.AppendAccepted;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.transport.Inbox;
 import dev.pharos.raft.transport.Transport;
+import dev.pharos.runtime.text.JsonBuilder;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -89,12 +89,12 @@ public final class V2PeerStatistics {
         return leaderSince.get();
     }
 
-    void addTraffic(JsonObject json) {
+    void addTraffic(JsonBuilder json) {
         received.addTo(json, "recv");
         sent.addTo(json, "send");
     }
 
-    JsonObject followerJson(long id) {
+    JsonBuilder followerJson(long id) {
         return follower(id).toJson();
     }
 
@@ -128,12 +128,12 @@ public final class V2PeerStatistics {
             }
         }
 
-        synchronized void addTo(JsonObject json, String direction) {
+        synchronized void addTo(JsonBuilder json, String direction) {
             advanceWindow();
-            json.addProperty(direction + "AppendRequestCnt", count);
+            json.with(direction + "AppendRequestCnt", count);
             if (countRate > 0) {
-                json.addProperty(direction + "PkgRate", countRate);
-                json.addProperty(direction + "BandwidthRate", byteRate);
+                json.with(direction + "PkgRate", countRate);
+                json.with(direction + "BandwidthRate", byteRate);
             }
         }
     }
@@ -181,21 +181,17 @@ public final class V2PeerStatistics {
             timedIndex = 0;
         }
 
-        synchronized JsonObject toJson() {
+        synchronized JsonBuilder toJson() {
             double average = sum / Math.max(1, samples);
             double variance = sumOfSquares / Math.max(1, samples) - average * average;
-            JsonObject latency = new JsonObject();
-            latency.addProperty("current", lastMillis);
-            latency.addProperty("average", average);
-            latency.addProperty("standardDeviation", Math.sqrt(Math.max(0, variance)));
-            latency.addProperty("minimum", minMillis);
-            latency.addProperty("maximum", maxMillis);
-            JsonObject counts = new JsonObject();
-            counts.addProperty("fail", failures);
-            counts.addProperty("success", successes);
-            JsonObject json = V2JsonFields.object("latency", latency);
-            json.add("counts", counts);
-            return json;
+            JsonBuilder latency = new JsonBuilder()
+                    .with("current", lastMillis)
+                    .with("average", average)
+                    .with("standardDeviation", Math.sqrt(Math.max(0, variance)))
+                    .with("minimum", minMillis)
+                    .with("maximum", maxMillis);
+            return JsonBuilder.object("latency", latency)
+                    .with("counts", JsonBuilder.object("fail", failures).with("success", successes));
         }
     }
 }

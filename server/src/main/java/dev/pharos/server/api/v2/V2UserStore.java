@@ -1,7 +1,5 @@
 package dev.pharos.server.api.v2;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.operations.V2Operations;
@@ -9,9 +7,11 @@ import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.kvstore.v2store.V2Listing;
 import dev.pharos.kvstore.v2store.V2Node;
 import dev.pharos.kvstore.v2store.V2Path;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.v2.V2Api.V2HttpException;
 import dev.pharos.wire.proto.etcdserverpb.Request;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -60,10 +60,8 @@ final class V2UserStore {
         }
 
         /** Without the password. */
-        JsonObject toJson() {
-            JsonObject json = V2JsonFields.object("user", new JsonPrimitive(name));
-            json.add("roles", V2JsonFields.array(roles));
-            return json;
+        JsonBuilder toJson() {
+            return JsonBuilder.object("user", name).with("roles", V2JsonFields.array(roles));
         }
     }
 
@@ -87,12 +85,10 @@ final class V2UserStore {
 
     record Role(String name, Permissions permissions) {
 
-        JsonObject toJson() {
-            JsonObject keys = V2JsonFields.object("read", V2JsonFields.array(permissions.read()));
-            keys.add("write", V2JsonFields.array(permissions.write()));
-            JsonObject json = V2JsonFields.object("role", new JsonPrimitive(name));
-            json.add("permissions", V2JsonFields.object("kv", keys));
-            return json;
+        JsonBuilder toJson() {
+            JsonBuilder keys = JsonBuilder.object("read", V2JsonFields.array(permissions.read()))
+                    .with("write", V2JsonFields.array(permissions.write()));
+            return JsonBuilder.object("role", name).with("permissions", JsonBuilder.object("kv", keys));
         }
     }
 
@@ -145,7 +141,7 @@ final class V2UserStore {
     List<Role> roles() {
         List<Role> roles = new ArrayList<>(List.of(new Role(ROOT, EVERYTHING)));
         list(ROLES).forEach(node -> roles.add(role(node)));
-        roles.sort((one, other) -> one.name().compareTo(other.name()));
+        roles.sort(Comparator.comparing(Role::name));
         return roles;
     }
 
@@ -198,9 +194,7 @@ final class V2UserStore {
     }
 
     private static String stored(User user) {
-        JsonObject json = user.toJson();
-        json.addProperty("password", user.passwordHash());
-        return json.toString();
+        return user.toJson().with("password", user.passwordHash()).toString();
     }
 
     /** Returns whether the user existed. */

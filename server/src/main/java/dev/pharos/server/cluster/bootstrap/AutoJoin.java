@@ -144,19 +144,18 @@ public final class AutoJoin {
     /** Takes the next step. Returns the ID of this member once the cluster waits for it. */
     private Optional<Long> prepare(EndpointConnection voter) {
         // Linearizable, because a stale list could show a member as never started that has already voted.
-        MemberListResponse list = call(
-                voter,
-                cluster -> cluster.memberList(
-                        MemberListRequest.newBuilder().setLinearizable(true).build()));
+        MemberListRequest linearizable =
+                MemberListRequest.newBuilder().setLinearizable(true).build();
+        MemberListResponse list = call(voter, cluster -> cluster.memberList(linearizable));
         Optional<Member> self = list.getMembersList().stream()
                 .filter(member -> Set.copyOf(member.getPeerURLsList()).equals(peerUrls))
                 .findFirst();
         if (self.isEmpty()) {
+            String name = options.member().name();
             if (list.getMembersList().stream()
-                    .anyMatch(member -> member.getName().equals(options.member().name()))) {
-                throw new ServerStartException(
-                        "the cluster has a member " + options.member().name()
-                                + " with other peer URLs: choose another --name, or remove that member");
+                    .anyMatch(member -> member.getName().equals(name))) {
+                throw new ServerStartException("the cluster has a member " + name
+                        + " with other peer URLs: choose another --name, or remove that member");
             }
             MemberAddRequest add = MemberAddRequest.newBuilder()
                     .addAllPeerURLs(peerUrls)
@@ -172,10 +171,8 @@ public final class AutoJoin {
         if (self.get().getClientURLsList().isEmpty()) {
             return Optional.of(id);
         }
-        call(
-                voter,
-                cluster -> cluster.memberRemove(
-                        MemberRemoveRequest.newBuilder().setID(id).build()));
+        MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(id).build();
+        call(voter, cluster -> cluster.memberRemove(remove));
         log.warn("auto-join: removed the former member with these peer URLs, because its data is gone")
                 .with("member-id", Long.toHexString(id))
                 .write();

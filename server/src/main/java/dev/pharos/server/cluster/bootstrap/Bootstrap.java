@@ -59,10 +59,10 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
         }
         try {
             InitialMembers initialMembers = InitialMembers.of(options, sources);
+            String name = options.member().name();
             return options.bootstrap().state() == BootstrapOptions.ClusterState.NEW
-                    ? repeatFounding(initialMembers, options.member().name())
-                    : repeatJoin(new ClusterJoin(
-                            initialMembers.cluster(), options.member().name(), sources));
+                    ? repeatFounding(initialMembers, name)
+                    : repeatJoin(new ClusterJoin(initialMembers.cluster(), name, sources));
         } catch (ServerStartException | ClusterDiscoveryException outdated) {
             // The initial-cluster options may be out of date by now, and an existing log doesn't need them.
             return this;
@@ -70,7 +70,7 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
     }
 
     private Bootstrap repeatFounding(InitialMembers initialMembers, String name) {
-        Bootstrap founding = createFounder(initialMembers.cluster(), name, initialMembers.token());
+        Bootstrap founding = createFounder(initialMembers, name);
         return founding.identity.equals(identity) ? new Bootstrap(identity, founding.founders, List.of()) : this;
     }
 
@@ -97,27 +97,26 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
         }
         ClusterJoin join = new ClusterJoin(cluster, name, sources);
         if (options.bootstrap().autoJoin()) {
-            Optional<Bootstrap> founder =
-                    isNew ? Optional.of(createFounder(cluster, name, initialMembers.token())) : Optional.empty();
+            Optional<Bootstrap> founder = isNew ? Optional.of(createFounder(initialMembers, name)) : Optional.empty();
             return new AutoJoin(options, sources).enter(join, founder);
         }
-        return isNew ? foundCluster(initialMembers, name, join) : join.run();
-    }
-
-    private static Bootstrap foundCluster(InitialMembers initialMembers, String name, ClusterJoin others)
-            throws InterruptedException {
-        Bootstrap founding = createFounder(initialMembers.cluster(), name, initialMembers.token());
-        rejectRepeatedBootstrap(founding.identity.memberId(), others);
-        return founding;
+        if (!isNew) {
+            return join.run();
+        }
+        Bootstrap founder = createFounder(initialMembers, name);
+        rejectRepeatedBootstrap(founder.identity.memberId(), join);
+        return founder;
     }
 
     /** Creates the first entries. All founders create the same list, because they order it by member ID. */
-    private static Bootstrap createFounder(InitialCluster cluster, String name, String token) {
+    private static Bootstrap createFounder(InitialMembers initial, String name) {
         Map<Long, ClusterMember> byId = new TreeMap<>(Long::compareUnsigned);
         long self = 0;
-        for (Map.Entry<String, List<ServerUrl>> member : cluster.members().entrySet()) {
-            List<String> urls = texts(member.getValue());
-            long id = ClusterIds.forInitialMember(urls, token);
+        for (Map.Entry<String, List<ServerUrl>> member :
+                initial.cluster().members().entrySet()) {
+            List<String> urls =
+                    member.getValue().stream().map(ServerUrl::toString).toList();
+            long id = ClusterIds.forInitialMember(urls, initial.token());
             if (byId.put(id, ClusterMember.voter(id, urls)) != null) {
                 throw new ServerStartException("member " + member.getKey()
                         + " of the initial cluster has the same peer URLs as another member: " + urls);
@@ -171,10 +170,6 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
         return members.stream()
                 .filter(member -> member.id() != identity.memberId())
                 .toList();
-    }
-
-    private static List<String> texts(List<ServerUrl> urls) {
-        return urls.stream().map(ServerUrl::toString).toList();
     }
 
     private static MembershipChange additionOf(ClusterMember member) {

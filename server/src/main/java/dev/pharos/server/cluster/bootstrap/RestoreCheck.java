@@ -76,19 +76,15 @@ public final class RestoreCheck {
         }
         List<RemoteCluster> responses = new ArrayList<>();
         for (CompletableFuture<RemoteCluster> request : requests) {
-            responseOf(request).ifPresent(responses::add);
+            try {
+                responses.add(request.get());
+            } catch (ExecutionException noAnswer) {
+                // The answers of the other members decide.
+            }
         }
+        responses.removeIf(remote -> remote.members().isEmpty());
         responses.forEach(remote -> requireSameBackup(backup, remote));
         return !responses.isEmpty();
-    }
-
-    private static Optional<RemoteCluster> responseOf(CompletableFuture<RemoteCluster> request)
-            throws InterruptedException {
-        try {
-            return Optional.of(request.get()).filter(view -> !view.members().isEmpty());
-        } catch (ExecutionException noAnswer) {
-            return Optional.empty();
-        }
     }
 
     /**

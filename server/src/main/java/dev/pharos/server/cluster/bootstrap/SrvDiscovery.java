@@ -1,5 +1,6 @@
 package dev.pharos.server.cluster.bootstrap;
 
+import com.google.common.base.Strings;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.cluster.ServerUrl.Scheme;
 import dev.pharos.kvstore.cluster.UrlListComparison.HostResolver;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the first members of a cluster through the DNS SRV records of a domain. The record that resolves to one of this
@@ -99,33 +99,42 @@ final class SrvDiscovery {
     }
 
     private SrvMembers query(Scheme scheme, String service, LocalPeer self, String domain) {
-        Map<InetSocketAddress, ServerUrl> own;
+        Map<InetSocketAddress, ServerUrl> ownUrls = new HashMap<>();
         try {
-            own = resolveAll(self.advertised());
+            for (ServerUrl url : self.advertised()) {
+                ownUrls.put(resolve(url.host(), url.port()), url);
+            }
         } catch (UnknownHostException unknown) {
             return SrvMembers.failed(String.valueOf(unknown.getMessage()));
         }
+        List<String> members = new ArrayList<>();
+        String failure = null;
+        int unnamed = 0;
         try {
-            List<SrvRecord> records = srvResolver.places("_" + service + "._tcp." + domain);
-            SrvMembers srvMembers = new MemberNames(scheme, service, self.name(), own).assign(records);
-            return srvMembers.members().isEmpty()
-                    ? SrvMembers.failed(queryError(service, srvMembers.failure()))
-                    : srvMembers;
-        } catch (SrvLookupException lookupException) {
-            return SrvMembers.failed(queryError(service, Optional.ofNullable(lookupException.getMessage())));
+            for (SrvRecord record : srvResolver.places("_" + service + "._tcp." + domain)) {
+                String url = scheme.label() + "://" + record.hostAndPort();
+                try {
+                    ServerUrl own = ownUrls.get(resolve(record.host(), record.port()));
+                    if (own == null) {
+                        members.add(unnamed++ + "=" + url);
+                    } else if (own.scheme() == scheme) {
+                        members.add(self.name() + "=" + url);
+                    } else {
+                        failure = "bootstrap at " + url + " from DNS for " + service
+                                + " has scheme mismatch with expected peer " + own;
+                    }
+                } catch (UnknownHostException unknown) {
+                    // Records that can't be resolved are skipped as long as others can.
+                    failure = unknown.getMessage();
+                }
+            }
+        } catch (SrvLookupException lookup) {
+            failure = lookup.getMessage();
         }
-    }
-
-    private static String queryError(String service, Optional<String> reason) {
-        return "error querying DNS SRV records for _" + service + " " + reason.orElse("");
-    }
-
-    private Map<InetSocketAddress, ServerUrl> resolveAll(List<ServerUrl> advertised) throws UnknownHostException {
-        Map<InetSocketAddress, ServerUrl> own = new HashMap<>();
-        for (ServerUrl url : advertised) {
-            own.put(resolve(url.host(), url.port()), url);
-        }
-        return own;
+        return members.isEmpty()
+                ? SrvMembers.failed(
+                        "error querying DNS SRV records for _" + service + " " + Strings.nullToEmpty(failure))
+                : new SrvMembers(members, Optional.empty());
     }
 
     private InetSocketAddress resolve(String host, int port) throws UnknownHostException {
@@ -135,47 +144,6 @@ final class SrvDiscovery {
             UnknownHostException reworded = new UnknownHostException("lookup " + host + ": no such host");
             reworded.initCause(unknown);
             throw reworded;
-        }
-    }
-
-    /** Names the members of one service. */
-    private final class MemberNames {
-        private final Scheme scheme;
-        private final String service;
-        private final String name;
-        private final Map<InetSocketAddress, ServerUrl> own;
-        private final List<String> members = new ArrayList<>();
-        private Optional<String> failure = Optional.empty();
-        private int unnamed;
-
-        MemberNames(Scheme scheme, String service, String name, Map<InetSocketAddress, ServerUrl> own) {
-            this.scheme = scheme;
-            this.service = service;
-            this.name = name;
-            this.own = own;
-        }
-
-        /** Records that can't be resolved are skipped as long as others can. */
-        SrvMembers assign(List<SrvRecord> records) {
-            for (SrvRecord record : records) {
-                try {
-                    add(record, own.get(resolve(record.host(), record.port())));
-                } catch (UnknownHostException unknown) {
-                    failure = Optional.ofNullable(unknown.getMessage());
-                }
-            }
-            return new SrvMembers(List.copyOf(members), members.isEmpty() ? failure : Optional.empty());
-        }
-
-        private void add(SrvRecord record, @Nullable ServerUrl self) {
-            String url = scheme.label() + "://" + record.hostAndPort();
-            String memberName = self == null ? Integer.toString(unnamed++) : name;
-            if (self != null && self.scheme() != scheme) {
-                failure = Optional.of("bootstrap at " + url + " from DNS for " + service
-                        + " has scheme mismatch with expected peer " + self);
-            } else {
-                members.add(memberName + "=" + url);
-            }
         }
     }
 }

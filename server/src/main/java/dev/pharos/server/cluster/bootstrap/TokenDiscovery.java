@@ -10,6 +10,8 @@ import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest.SortOrder;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest.SortTarget;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
@@ -24,13 +26,18 @@ import java.util.stream.Collectors;
 final class TokenDiscovery implements AutoCloseable {
     private static final String ROOT = "/_etcd/registry/";
     private static final long POLL_INTERVAL_MILLIS = 500;
+    private static final int MAX_ATTEMPTS = 20;
+    private static final Duration MIN_BACKOFF = Duration.ofMillis(250);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(8);
 
-    private final DiscoveryKvClient client;
+    private final List<EndpointConnection> connections;
     private final String sizeKey;
     private final String membersPrefix;
 
     TokenDiscovery(ClusterDiscoveryOptions options) {
-        this.client = new DiscoveryKvClient(options);
+        this.connections = options.endpoints().stream()
+                .map(each -> new EndpointConnection(each, options))
+                .toList();
         String prefix = ROOT + options.token() + "/";
         this.sizeKey = prefix + "_config/size";
         this.membersPrefix = prefix + "members/";
@@ -48,10 +55,14 @@ final class TokenDiscovery implements AutoCloseable {
     String join(long id, String text) throws InterruptedException {
         int size = readSize();
         String ownKey = membersPrefix + Long.toHexString(id);
-        requireCapacity(ownKey, client.listPrefix(membersPrefix), size);
-        client.put(ownKey, text);
+        requireCapacity(ownKey, listFounders(), size);
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(ownKey))
+                .setValue(ByteString.copyFromUtf8(text))
+                .build();
+        call(kv -> kv.put(put));
         while (true) {
-            List<KeyValue> registered = client.listPrefix(membersPrefix);
+            List<KeyValue> registered = listFounders();
             requireCapacity(ownKey, registered, size);
             if (registered.size() >= size) {
                 return registered.stream()
@@ -64,7 +75,10 @@ final class TokenDiscovery implements AutoCloseable {
     }
 
     private int readSize() throws InterruptedException {
-        List<KeyValue> found = client.get(sizeKey);
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(sizeKey))
+                .build();
+        List<KeyValue> found = call(kv -> kv.range(request)).getKvsList();
         if (found.isEmpty()) {
             throw new ClusterDiscoveryException("size key not found");
         }
@@ -90,81 +104,40 @@ final class TokenDiscovery implements AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
-        client.close();
+    /** Returns the registrations, the oldest first. */
+    private List<KeyValue> listFounders() throws InterruptedException {
+        KeyRange range = KeyRange.prefix(Bytes.fromUtf8(membersPrefix));
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(range.key().toByteString())
+                .setRangeEnd(range.rangeEnd().toByteString())
+                .setSortTarget(SortTarget.CREATE)
+                .setSortOrder(SortOrder.ASCEND)
+                .build();
+        return call(kv -> kv.range(request)).getKvsList();
     }
 
-    /**
-     * Client for the discovery service, an etcd cluster that holds the founders' names. Tries its endpoints in turn
-     * until one answers.
-     */
-    private static final class DiscoveryKvClient implements AutoCloseable {
+    /** Tries the endpoints of the discovery service in turn until one answers. All requests here are idempotent. */
+    private <T> T call(Function<KVBlockingStub, T> request) throws InterruptedException {
+        ExponentialBackoff backoff = new ExponentialBackoff(MIN_BACKOFF, MAX_BACKOFF);
+        StatusRuntimeException lastFailure = null;
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            for (EndpointConnection connection : connections) {
+                try {
+                    return connection.call(KVGrpc::newBlockingStub, request);
+                } catch (StatusRuntimeException failure) {
 
-        private static final int MAX_ATTEMPTS = 20;
-        private static final Duration MIN_BACKOFF = Duration.ofMillis(250);
-        private static final Duration MAX_BACKOFF = Duration.ofSeconds(8);
-
-        private final List<EndpointConnection> connections;
-
-        DiscoveryKvClient(ClusterDiscoveryOptions options) {
-            this.connections = options.endpoints().stream()
-                    .map(each -> new EndpointConnection(each, options))
-                    .toList();
-        }
-
-        /** The key-value pairs with a prefix, the oldest first. */
-        List<KeyValue> listPrefix(String prefix) throws InterruptedException {
-            ByteString start = ByteString.copyFromUtf8(prefix);
-            ByteString end = ByteString.copyFromUtf8(
-                    prefix.substring(0, prefix.length() - 1) + (char) (prefix.charAt(prefix.length() - 1) + 1));
-            RangeRequest request = RangeRequest.newBuilder()
-                    .setKey(start)
-                    .setRangeEnd(end)
-                    .setSortTarget(SortTarget.CREATE)
-                    .setSortOrder(SortOrder.ASCEND)
-                    .build();
-            return call(kv -> kv.range(request)).getKvsList();
-        }
-
-        List<KeyValue> get(String key) throws InterruptedException {
-            RangeRequest request = RangeRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8(key))
-                    .build();
-            return call(kv -> kv.range(request)).getKvsList();
-        }
-
-        void put(String key, String value) throws InterruptedException {
-            PutRequest request = PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8(key))
-                    .setValue(ByteString.copyFromUtf8(value))
-                    .build();
-            call(kv -> kv.put(request));
-        }
-
-        /** Retries the request. All requests here are idempotent. */
-        private <T> T call(Function<KVBlockingStub, T> request) throws InterruptedException {
-            ExponentialBackoff backoff = new ExponentialBackoff(MIN_BACKOFF, MAX_BACKOFF);
-            StatusRuntimeException lastFailure = null;
-            for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-                for (EndpointConnection connection : connections) {
-                    try {
-                        return connection.call(KVGrpc::newBlockingStub, request);
-                    } catch (StatusRuntimeException failure) {
-
-                        // Try the next endpoint, or this one again after the backoff.
-                        lastFailure = failure;
-                    }
+                    // Try the next endpoint, or this one again after the backoff.
+                    lastFailure = failure;
                 }
-                TimeUnit.MILLISECONDS.sleep(backoff.nextDelay().toMillis());
             }
-            String cause = lastFailure == null ? "no endpoints" : String.valueOf(lastFailure.getMessage());
-            throw new ClusterDiscoveryException("too many retries (" + cause + ")");
+            TimeUnit.MILLISECONDS.sleep(backoff.nextDelay().toMillis());
         }
+        String cause = lastFailure == null ? "no endpoints" : String.valueOf(lastFailure.getMessage());
+        throw new ClusterDiscoveryException("too many retries (" + cause + ")");
+    }
 
-        @Override
-        public void close() {
-            connections.forEach(EndpointConnection::close);
-        }
+    @Override
+    public void close() {
+        connections.forEach(EndpointConnection::close);
     }
 }

@@ -51,18 +51,14 @@ public final class AutoCompactionTask {
     /** Never throws, because that would end the schedule. */
     private void check() {
         try {
-            checkNow();
+            long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+            if (member.isLeader()) {
+                compactor.due(now, member.store().revision()).ifPresent(this::compact);
+            } else {
+                compactor.observe(now, member.store().revision());
+            }
         } catch (RuntimeException failure) {
             log.warn("auto compaction failed").with(failure).write();
-        }
-    }
-
-    private void checkNow() {
-        long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-        if (member.isLeader()) {
-            compactor.due(now, member.store().revision()).ifPresent(this::compact);
-        } else {
-            compactor.observe(now, member.store().revision());
         }
     }
 

@@ -1,11 +1,13 @@
 package dev.pharos.server.cluster.leader;
 
+import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.DowngradeTarget;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.observation.log.ServerLog;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -16,8 +18,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * While this member leads, keeps the cluster version up to date by the rules of {@link ClusterVersionDecision}. Logs
- * and reports every change on all members. Owned by the timer thread once it is started.
+ * While this member leads, keeps the cluster version up to date by the rules of {@link ClusterVersionDecision}, and
+ * ends a downgrade when all members run the target version. Logs and reports every change on all members. Owned by the
+ * timer thread once it is started.
  */
 public final class ClusterVersionMonitor {
     private static final long CHECK_INTERVAL_MILLIS = 100;
@@ -31,7 +34,8 @@ public final class ClusterVersionMonitor {
     private long checks;
     private boolean wasLeading;
     private CompletableFuture<?> decision = CompletableFuture.completedFuture(null);
-    private String currentVersion;
+    private CompletableFuture<Boolean> downgradeCheck = CompletableFuture.completedFuture(false);
+    private String currentVersion = "";
 
     /**
      * Creates the monitor of a member.
@@ -44,20 +48,26 @@ public final class ClusterVersionMonitor {
         this.member = member;
         this.peerVersions = peerVersions;
         this.log = log;
-        this.currentVersion = "";
     }
 
     /**
      * Starts the monitor. The leader of a single-member cluster decides at once, so that it never serves without a
      * version.
+     *
+     * @param downgradeInterval between two checks for the end of a downgrade; zero disables them
      */
-    public void start(ScheduledExecutorService timer) throws InterruptedException {
+    public void start(ScheduledExecutorService timer, Duration downgradeInterval) throws InterruptedException {
         if (isLeader() && !peerVersions.hasPeers()) {
             await(updateVersion());
         }
         reportChange();
         Future<?> unused = timer.scheduleWithFixedDelay(
                 this::check, CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        long nanos = downgradeInterval.toNanos();
+        if (nanos > 0) {
+            Future<?> unusedToo =
+                    timer.scheduleWithFixedDelay(this::checkDowngrade, nanos, nanos, TimeUnit.NANOSECONDS);
+        }
     }
 
     private static void await(CompletableFuture<?> proposal) throws InterruptedException {
@@ -85,7 +95,7 @@ public final class ClusterVersionMonitor {
     }
 
     private void reportChange() {
-        String version = version();
+        String version = state().version();
         if (!version.equals(currentVersion)) {
             log.info(currentVersion.isEmpty() ? "set initial cluster version" : "updated cluster version")
                     .with(
@@ -103,7 +113,7 @@ public final class ClusterVersionMonitor {
     }
 
     private void logDowngradeReadiness(String version) {
-        DowngradeTarget downgrade = member.applied().cluster().state().downgrade();
+        DowngradeTarget downgrade = state().downgrade();
         if (downgrade.isActive() && EtcdVersions.minor(downgrade.target()).equals(EtcdVersions.minor(version))) {
             log.info("The server is ready to downgrade")
                     .with("target-version", downgrade.target())
@@ -114,8 +124,7 @@ public final class ClusterVersionMonitor {
 
     private CompletableFuture<?> updateVersion() {
         return peerVersions.collect().thenCompose(versions -> {
-            ClusterVersionDecision decided =
-                    new ClusterVersionDecision(member.applied().cluster().state(), versions);
+            ClusterVersionDecision decided = new ClusterVersionDecision(state(), versions);
             decided.downgradeObstacle().ifPresent(this::logObstacle);
             Optional<String> version = decided.nextVersion();
             return version.isPresent()
@@ -126,10 +135,8 @@ public final class ClusterVersionMonitor {
 
     private void logObstacle(String obstacle) {
         log.error(obstacle)
-                .with(
-                        "downgrade-target",
-                        member.applied().cluster().state().downgrade().target())
-                .with("cluster-version", version())
+                .with("downgrade-target", state().downgrade().target())
+                .with("cluster-version", state().version())
                 .write();
     }
 
@@ -137,7 +144,39 @@ public final class ClusterVersionMonitor {
         return member.status().role() == RoleName.LEADER;
     }
 
-    private String version() {
-        return member.applied().cluster().state().version();
+    /** Never throws, because that would end the schedule. */
+    private void checkDowngrade() {
+        try {
+            if (member.isLeader() && state().downgrade().isActive() && downgradeCheck.isDone()) {
+                downgradeCheck = peerVersions
+                        .collect()
+                        .thenCompose(this::finishDowngradeIfReady)
+                        .exceptionally(this::logDowngradeFailure);
+            }
+        } catch (RuntimeException failure) {
+            boolean unused = logDowngradeFailure(failure);
+        }
+    }
+
+    /** Returns whether the downgrade was finished. */
+    private CompletableFuture<Boolean> finishDowngradeIfReady(PeerVersionCollector.ServerVersions versions) {
+        ClusterState cluster = state();
+        if (!new ClusterVersionDecision(cluster, versions).isDowngradeFinished()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        log.info("the cluster has been downgraded")
+                .with("cluster-version", cluster.downgrade().target())
+                .write();
+        return member.ownWrites().finishDowngrade().thenApply(cancelled -> true);
+    }
+
+    /** The next check tries again. */
+    private boolean logDowngradeFailure(Throwable failure) {
+        log.warn("failed to cancel downgrade").with(failure).write();
+        return false;
+    }
+
+    private ClusterState state() {
+        return member.applied().cluster().state();
     }
 }

@@ -10,28 +10,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 
 /**
  * Compares the hashes that all members computed during their compactions, so no member has to read its store for it.
  * Starts with the latest compaction and goes back until one could be compared with all members, or differs. Compactions
  * that were equal everywhere are not checked again. Owned by the thread that runs it.
  */
-final class CompactHashCheck implements CorruptionCheck {
+final class CompactHashCheck {
     private final MemberContext member;
     private final PeerHashCollector peerHashes;
-    private final CorruptAlarmRaiser alarm;
+    private final LongConsumer raiseAlarm;
     private final ServerLog log;
     private long lastCheckedRevision;
 
-    CompactHashCheck(MemberContext member, PeerHashCollector peerHashes, ServerLog log) {
+    CompactHashCheck(MemberContext member, PeerHashCollector peerHashes, LongConsumer raiseAlarm, ServerLog log) {
         this.member = member;
         this.peerHashes = peerHashes;
-        this.alarm = new CorruptAlarmRaiser(member);
+        this.raiseAlarm = raiseAlarm;
         this.log = log;
     }
 
-    @Override
-    public void run() throws InterruptedException {
+    void run() throws InterruptedException {
         int checked = 0;
         for (KeyValueHash hash : uncheckedHashes()) {
             checked++;
@@ -65,7 +65,7 @@ final class CompactHashCheck implements CorruptionCheck {
             }
             case INCOMPLETE ->
                 logResult("skipped revision in compaction hash check; was not able to check all peers", hash);
-            case DIFFERENT -> raiseAlarms(comparison, hash);
+            case DIFFERENT -> raiseAlarms(comparison.suspects(), hash);
         }
         return comparison.result() != Result.INCOMPLETE;
     }
@@ -77,17 +77,15 @@ final class CompactHashCheck implements CorruptionCheck {
                 .write();
     }
 
-    private void raiseAlarms(CompactHashComparison comparison, KeyValueHash hash) {
+    private void raiseAlarms(Set<Long> suspects, KeyValueHash hash) {
         log.error("detected compaction hash mismatch")
                 .with("leader-id", Long.toHexString(member.memberId()))
                 .with("leader-revision", hash.revision())
                 .with("leader-compact-revision", hash.compactRevision())
                 .with("leader-hash", Integer.toUnsignedLong(hash.hash()))
-                .with(
-                        "peer-ids",
-                        comparison.suspects().stream().map(Long::toHexString).toList())
+                .with("peer-ids", suspects.stream().map(Long::toHexString).toList())
                 .write();
-        comparison.suspects().forEach(alarm::raise);
+        suspects.forEach(raiseAlarm::accept);
     }
 
     /**
@@ -113,10 +111,8 @@ final class CompactHashCheck implements CorruptionCheck {
             int compared = 0;
             for (PeerHashResult response : responses) {
                 if (response.isComparableWith(own)) {
-                    add(
-                            membersByHash,
-                            response.hash().orElseThrow().hash(),
-                            response.peer().id());
+                    long hash = response.hash().orElseThrow().hash();
+                    add(membersByHash, hash, response.peer().id());
                     compared++;
                 }
             }

@@ -1,5 +1,8 @@
 package dev.pharos.server.cluster.leader;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.pharos.kvstore.alarm.Alarm;
+import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.mvcc.KeyValueHash;
 import dev.pharos.kvstore.mvcc.StoreHash;
 import dev.pharos.kvstore.operations.MemberContext;
@@ -7,14 +10,16 @@ import dev.pharos.server.cluster.peer.PeerClient.PeerHashResponse;
 import dev.pharos.server.config.FeatureGates.FeatureGate;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
+import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the periodic corruption checks that the options enable. They run only while this member leads, on a thread
@@ -23,7 +28,18 @@ import org.jspecify.annotations.Nullable;
 public final class CorruptionCheckScheduler implements AutoCloseable {
     private final MemberContext member;
     private final ServerLog log;
-    private @Nullable ScheduledExecutorService executorService;
+
+    /** Its thread starts when the first check is scheduled. */
+    private final ScheduledExecutorService executor =
+            Executors.newSingleThreadScheduledExecutor(new ThreadFactoryBuilder()
+                    .setNameFormat("corruption-check")
+                    .setDaemon(true)
+                    .build());
+
+    /** Blocks while other members compute their answers; throws if the check couldn't be completed. */
+    private interface Check {
+        void run() throws InterruptedException;
+    }
 
     private CorruptionCheckScheduler(MemberContext member, ServerLog log) {
         this.member = member;
@@ -39,37 +55,23 @@ public final class CorruptionCheckScheduler implements AutoCloseable {
                     .with("local-member-id", Long.toHexString(member.memberId()))
                     .with("interval", interval)
                     .write();
-            scheduler.schedule(new PeriodicCorruptCheck(member, peerHashes, log), interval);
+            scheduler.schedule(() -> scheduler.checkLatestData(peerHashes), interval);
         }
         if (options.gates().isEnabled(FeatureGate.COMPACT_HASH_CHECK)) {
-            scheduler.schedule(
-                    new CompactHashCheck(member, peerHashes, log),
-                    options.storage().compactHashCheckInterval());
+            CompactHashCheck check = new CompactHashCheck(member, peerHashes, scheduler::raiseAlarm, log);
+            scheduler.schedule(check::run, options.storage().compactHashCheckInterval());
         }
         return scheduler;
     }
 
-    private void schedule(CorruptionCheck check, Duration interval) {
+    private void schedule(Check check, Duration interval) {
         long nanos = interval.toNanos();
         Future<?> unused =
-                executor().scheduleWithFixedDelay(() -> runIfLeader(check), nanos, nanos, TimeUnit.NANOSECONDS);
-    }
-
-    private ScheduledExecutorService executor() {
-        ScheduledExecutorService executor = executorService;
-        if (executor == null) {
-            executor = Executors.newSingleThreadScheduledExecutor(task -> {
-                Thread checkThread = new Thread(task, "corruption-check");
-                checkThread.setDaemon(true);
-                return checkThread;
-            });
-            executorService = executor;
-        }
-        return executor;
+                executor.scheduleWithFixedDelay(() -> runIfLeader(check), nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Never throws, because that would end the schedule. */
-    private void runIfLeader(CorruptionCheck check) {
+    private void runIfLeader(Check check) {
         try {
             if (member.isLeader()) {
                 check.run();
@@ -81,51 +83,47 @@ public final class CorruptionCheckScheduler implements AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
-        if (executorService != null) {
-            executorService.shutdownNow();
+    /** Compares the latest data of all members. Hashes the whole store twice. */
+    private void checkLatestData(PeerHashCollector peerHashes) throws InterruptedException {
+        StoreHash store = member.store().hash();
+        KeyValueHash before = store.hashKv(0);
+        List<PeerHashResult> responses = peerHashes.collect(before.revision());
+        member.reads().confirm().join();
+        KeyValueHash after = member.store().hash().hashKv(0);
+        PeriodicHashComparison.of(member.memberId(), before, responses, after).ifPresent(mismatch -> {
+            log.warn(mismatch.reason())
+                    .with("leader-revision", after.revision())
+                    .with("leader-compact-revision", after.compactRevision())
+                    .with("leader-hash", Integer.toUnsignedLong(before.hash()))
+                    .with("follower-peer-id", Long.toHexString(mismatch.suspect()))
+                    .write();
+            raiseAlarm(mismatch.suspect());
+        });
+        long checked = responses.stream()
+                .filter(response -> response.hash().isPresent())
+                .count();
+        log.info("finished peer corruption check")
+                .with("number-of-peers-checked", checked)
+                .write();
+    }
+
+    /**
+     * Raises the CORRUPT alarm, which makes the cluster reject writes, unless it is active. Blocks until it is applied.
+     *
+     * @param suspect the member whose data differs; 0 if that isn't known
+     * @throws CompletionException if the alarm couldn't be raised; the next check tries again
+     */
+    private void raiseAlarm(long suspect) {
+        if (!member.applied().alarms().active().contains(new Alarm(suspect, Kind.CORRUPT))) {
+            member.ownWrites()
+                    .alarm(AlarmAction.ACTIVATE, AlarmType.CORRUPT, suspect)
+                    .join();
         }
     }
 
-    /** Compares the latest data of all members. Hashes the whole store twice. */
-    private static final class PeriodicCorruptCheck implements CorruptionCheck {
-        private final MemberContext member;
-        private final PeerHashCollector peerHashes;
-        private final CorruptAlarmRaiser alarm;
-        private final ServerLog log;
-
-        PeriodicCorruptCheck(MemberContext member, PeerHashCollector peerHashes, ServerLog log) {
-            this.member = member;
-            this.peerHashes = peerHashes;
-            this.alarm = new CorruptAlarmRaiser(member);
-            this.log = log;
-        }
-
-        @Override
-        public void run() throws InterruptedException {
-            StoreHash store = member.store().hash();
-            KeyValueHash before = store.hashKv(0);
-            List<PeerHashResult> responses = peerHashes.collect(before.revision());
-            member.reads().confirm().join();
-            KeyValueHash after = member.store().hash().hashKv(0);
-            PeriodicHashComparison.of(member.memberId(), before, responses, after)
-                    .ifPresent(mismatch -> {
-                        log.warn(mismatch.reason())
-                                .with("leader-revision", after.revision())
-                                .with("leader-compact-revision", after.compactRevision())
-                                .with("leader-hash", Integer.toUnsignedLong(before.hash()))
-                                .with("follower-peer-id", Long.toHexString(mismatch.suspect()))
-                                .write();
-                        alarm.raise(mismatch.suspect());
-                    });
-            long checked = responses.stream()
-                    .filter(response -> response.hash().isPresent())
-                    .count();
-            log.info("finished peer corruption check")
-                    .with("number-of-peers-checked", checked)
-                    .write();
-        }
+    @Override
+    public void close() {
+        executor.shutdownNow();
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.pharos.server.cluster.leader;
 
 import dev.pharos.kvstore.mvcc.KeyValueHash;
 import dev.pharos.server.cluster.peer.PeerClient.PeerHashResponse;
-import dev.pharos.server.observation.log.LogEntry;
 import dev.pharos.server.observation.log.ServerLog;
 import java.util.Optional;
 
@@ -53,12 +52,12 @@ public final class InitialCorruptCheck {
 
     private void logDifference(String message, KeyValueHash own, PeerHashResult response) {
         PeerHashResponse theirs = response.hash().orElseThrow();
-        LogEntry logEntry = log.warn(message)
+        log.warn(message)
                 .with("local-member-id", Long.toHexString(peerHashes.self()))
                 .with("local-member-revision", own.revision())
                 .with("local-member-compact-revision", own.compactRevision())
-                .with("local-member-hash", Integer.toUnsignedLong(own.hash()));
-        logEntry.with("remote-peer-id", response.peer().hexId())
+                .with("local-member-hash", Integer.toUnsignedLong(own.hash()))
+                .with("remote-peer-id", response.peer().hexId())
                 .with("remote-peer-endpoints", response.peer().peerUrls())
                 .with("remote-peer-revision", theirs.revision())
                 .with("remote-peer-compact-revision", theirs.compactRevision())

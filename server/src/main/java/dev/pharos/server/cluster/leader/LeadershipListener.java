@@ -14,6 +14,7 @@ import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.ServerMetrics;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -64,10 +65,10 @@ public final class LeadershipListener implements RaftObserver, TermListener {
         if (event instanceof RoleTaken taken) {
             impossibleHeartbeats = 0;
             onRoleChange(taken);
-        } else if (event instanceof LeaderStalled heldUp) {
+        } else if (event instanceof LeaderStalled stalled) {
             log.warn("transferring leadership: the log or the store makes no progress; check the disk")
-                    .with("term", heldUp.term())
-                    .with("successor", Long.toHexString(heldUp.successor()))
+                    .with("term", stalled.term())
+                    .with("successor", Long.toHexString(stalled.successor()))
                     .write();
         } else if (event instanceof ImpossibleMessage impossible
                 && impossible.message() instanceof Heartbeat heartbeat
@@ -88,11 +89,9 @@ public final class LeadershipListener implements RaftObserver, TermListener {
     }
 
     @Override
-    public void termStarted(long term) {
-        synchronized (this) {
-            appliedTerm = term;
-            promoteLeasesIfLeading();
-        }
+    public synchronized void termStarted(long term) {
+        appliedTerm = term;
+        promoteLeasesIfLeading();
     }
 
     /** Starts all leases again, because their programs couldn't reach this member until now. */
@@ -136,7 +135,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
         }
         leader = taken.leader();
         log.info("raft role changed")
-                .with("role", taken.role().name().toLowerCase(java.util.Locale.ROOT))
+                .with("role", taken.role().name().toLowerCase(Locale.ROOT))
                 .with("term", taken.term())
                 .with("leader", Long.toHexString(taken.leader()))
                 .write();

@@ -1,6 +1,5 @@
 package dev.pharos.server.cluster.leader;
 
-import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.failpoint.Failpoint;
@@ -85,7 +84,8 @@ public final class MemberPublisher {
         }
         ClusterState cluster = member.applied().cluster().state();
         boolean isPublished = cluster.member(member.memberId())
-                .filter(published -> matches(published, name, urls))
+                .filter(published ->
+                        published.name().equals(name) && published.clientUrls().equals(urls))
                 .isPresent();
         return isPublished
                 || succeeds(lowestVersion(cluster)
@@ -98,10 +98,6 @@ public final class MemberPublisher {
         return cluster.version().isEmpty()
                 ? peerVersions.collect().thenApply(PeerVersionCollector.ServerVersions::lowest)
                 : CompletableFuture.completedFuture(cluster.version());
-    }
-
-    private static boolean matches(ClusterMember published, String name, List<String> urls) {
-        return published.name().equals(name) && published.clientUrls().equals(urls);
     }
 
     private static boolean succeeds(CompletableFuture<?> step) throws InterruptedException {

@@ -1,103 +1,282 @@
 package dev.pharos.server.cluster.peer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.collect.Lists;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.cluster.MemberJson;
+import dev.pharos.kvstore.failpoint.Failpoint;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.ClusterOperations;
+import dev.pharos.kvstore.operations.ClusterOperations.PromotionErrorText;
 import dev.pharos.kvstore.operations.DowngradeOperations;
+import dev.pharos.kvstore.operations.LeaseOperations;
+import dev.pharos.kvstore.operations.MaintenanceOperations;
 import dev.pharos.kvstore.watch.WatchHub;
+import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.cluster.peer.connection.LocalMember;
+import dev.pharos.server.network.http.BodyAggregator;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.leasepb.LeaseInternalRequest;
+import dev.pharos.wire.proto.leasepb.LeaseInternalResponse;
 import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
 import dev.pharos.wire.proto.pharospb.IsWatchedResponse;
+import dev.pharos.wire.proto.pharospb.RenewalBatch;
 import dev.pharos.wire.value.Bytes;
-import org.jspecify.annotations.Nullable;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
-/** Routes the requests of other members to their handlers. */
+/**
+ * Answers the requests that members send each other through a {@link PeerClient}: renewals and lookups of leases, whose
+ * deadlines only the leader knows, promotions, hashes, and questions about watches and downgrades. Thread-safe.
+ */
 public final class PeerApiRouter implements RequestHandler {
     private static final String PROMOTE_PATH = "/members/promote/";
+    private static final String LEASE_NOT_FOUND = "lease not found";
 
-    private final PromotionRequestHandler promotions;
-    private final LeaseRequestHandler leases;
-    private final HashKvRequestHandler hashes;
-    private final DowngradeRequestHandler downgrades;
+    /** Requests contain only an ID or two. */
+    private static final int MAX_REQUEST_BYTES = 64 * 1024;
 
+    private final String clusterId;
+    private final ClusterOperations cluster;
+    private final LeaseOperations leases;
+    private final MaintenanceOperations maintenance;
+    private final DowngradeOperations downgrades;
     private final WatchHub watches;
 
     public PeerApiRouter(
-            PromotionRequestHandler promotions,
-            LeaseRequestHandler leases,
-            HashKvRequestHandler hashes,
-            DowngradeRequestHandler downgrades,
+            long clusterId,
+            ClusterOperations cluster,
+            LeaseOperations leases,
+            MaintenanceOperations maintenance,
+            DowngradeOperations downgrades,
             WatchHub watches) {
-        this.watches = watches;
-        this.promotions = promotions;
+        this.clusterId = Long.toHexString(clusterId);
+        this.cluster = cluster;
         this.leases = leases;
-        this.hashes = hashes;
+        this.maintenance = maintenance;
         this.downgrades = downgrades;
+        this.watches = watches;
     }
 
     @Override
     public ExchangeListener handle(HttpServerExchange exchange) {
         String path = exchange.head().path();
         if (path.startsWith(PROMOTE_PATH)) {
-            return promotions.promote(exchange, path.substring(PROMOTE_PATH.length()));
+            return readRequest(exchange, "POST", body -> promote(exchange, path.substring(PROMOTE_PATH.length())));
         }
         return switch (path) {
-            case "/leases" -> leases.renew(exchange);
-            case "/leases/internal" -> leases.timeToLive(exchange);
-            case PeerClient.RENEWALS_PATH -> leases.renewAll(exchange);
-            case PeerClient.WATCHED_PATH -> isWatched(exchange);
-            case "/members/hashkv" -> hashes.hash(exchange);
-            case "/downgrade/enabled" -> downgrades.enabled(exchange);
-            default -> {
-                exchange.respond(CompleteHttpResponse.notFound());
-                yield ExchangeListener.IGNORING;
-            }
+            case "/leases" ->
+                readMessage(exchange, LeaseKeepAliveRequest.parser(), request -> renew(exchange, request));
+            case "/leases/internal" ->
+                readMessage(exchange, LeaseInternalRequest.parser(), request -> timeToLive(exchange, request));
+            case PeerClient.RENEWALS_PATH ->
+                readMessage(exchange, RenewalBatch.parser(), request -> renewAll(exchange, request));
+            case PeerClient.WATCHED_PATH ->
+                readMessage(exchange, IsWatchedRequest.parser(), request -> isWatched(exchange, request));
+            case "/members/hashkv" -> hash(exchange);
+            case "/downgrade/enabled" -> isDowngrading(exchange);
+            default -> exchange.respondAtOnce(CompleteHttpResponse.notFound());
         };
     }
 
-    private ExchangeListener isWatched(HttpServerExchange exchange) {
-        return PeerApiExchange.readMessage(
+    private void renew(HttpServerExchange exchange, LeaseKeepAliveRequest request) {
+        Failpoint.BEFORE_SERVE_HTTP_LEASE_RENEW.hit();
+        long id = request.getID();
+        respond(exchange, leases.renewAsLeader(id), ttl -> renewalResponse(id, ttl), PeerApiRouter::leaseError);
+    }
+
+    private void renewAll(HttpServerExchange exchange, RenewalBatch request) {
+        Failpoint.BEFORE_SERVE_HTTP_LEASE_RENEW.hit();
+        respond(
                 exchange,
-                IsWatchedRequest.parser(),
-                request -> PeerApiExchange.respond(
-                        exchange,
-                        watches.isWatched(Bytes.fromByteString(request.getKey())),
-                        isWatched -> PeerApiExchange.message(IsWatchedResponse.newBuilder()
-                                .setWatched(isWatched)
-                                .build()),
-                        error -> PeerApiExchange.internalError()));
+                leases.renewAllAsLeader(request.getValuesList()),
+                ttls -> message(RenewalBatch.newBuilder().addAllValues(ttls).build()),
+                PeerApiRouter::leaseError);
+    }
+
+    private void timeToLive(HttpServerExchange exchange, LeaseInternalRequest request) {
+        Failpoint.BEFORE_LOOKUP_WHEN_FORWARD_LEASE_TIME_TO_LIVE.hit();
+        respond(
+                exchange,
+                leases.timeToLiveAsLeader(request.getLeaseTimeToLiveRequest()),
+                PeerApiRouter::timeToLiveResponse,
+                PeerApiRouter::leaseError);
+    }
+
+    private static CompleteHttpResponse renewalResponse(long id, long ttl) {
+        return ttl == 0
+                ? CompleteHttpResponse.error(404, LEASE_NOT_FOUND)
+                : message(LeaseKeepAliveResponse.newBuilder()
+                        .setID(id)
+                        .setTTL(ttl)
+                        .build());
+    }
+
+    private static CompleteHttpResponse timeToLiveResponse(LeaseTimeToLiveResponse found) {
+        if (found.getTTL() == LeaseOperations.NO_SUCH_LEASE && found.getGrantedTTL() == 0) {
+            return CompleteHttpResponse.error(404, LEASE_NOT_FOUND);
+        }
+        return message(LeaseInternalResponse.newBuilder()
+                .setLeaseTimeToLiveResponse(found.toBuilder().setHeader(ResponseHeader.getDefaultInstance()))
+                .build());
+    }
+
+    private static CompleteHttpResponse leaseError(EtcdError error) {
+        return CompleteHttpResponse.error(error == EtcdError.TIMEOUT ? 408 : 500, error.message());
+    }
+
+    private void isWatched(HttpServerExchange exchange, IsWatchedRequest request) {
+        respond(
+                exchange,
+                watches.isWatched(Bytes.fromByteString(request.getKey())),
+                isWatched -> message(
+                        IsWatchedResponse.newBuilder().setWatched(isWatched).build()),
+                error -> internalError());
+    }
+
+    /** Promotes a learner on behalf of a follower. Only the leader can tell whether the learner is ready. */
+    private void promote(HttpServerExchange exchange, String decimalId) {
+        exchange.addHeader(LocalMember.CLUSTER, clusterId);
+        try {
+            long id = Long.parseUnsignedLong(decimalId);
+            respond(exchange, cluster.promoteAsLeader(id), PeerApiRouter::memberList, PeerApiRouter::promotionError);
+        } catch (NumberFormatException notDecimal) {
+            exchange.respond(CompleteHttpResponse.error(404, "member " + decimalId + " not found in cluster"));
+        }
+    }
+
+    static CompleteHttpResponse memberList(List<ClusterMember> members) {
+        return CompleteHttpResponse.json(200, JsonBuilder.toJson(Lists.transform(members, MemberJson::object)) + "\n");
+    }
+
+    private static CompleteHttpResponse promotionError(EtcdError error) {
+        return switch (error) {
+            case MEMBER_NOT_FOUND -> CompleteHttpResponse.error(404, PromotionErrorText.of(error));
+            case MEMBER_NOT_LEARNER, LEARNER_NOT_READY -> CompleteHttpResponse.error(412, PromotionErrorText.of(error));
+            default -> internalError();
+        };
+    }
+
+    private ExchangeListener hash(HttpServerExchange exchange) {
+        String requestedCluster = exchange.head().header(LocalMember.CLUSTER).orElse("");
+        if (exchange.head().isGet() && !requestedCluster.isEmpty() && !requestedCluster.equals(clusterId)) {
+            return exchange.respondAtOnce(CompleteHttpResponse.error(412, "cluster ID mismatch"));
+        }
+        return readRequest(exchange, "GET", body -> {
+            try {
+                JsonObject json =
+                        JsonParser.parseString(new String(body, UTF_8)).getAsJsonObject();
+                long revision = json.has("revision") ? json.get("revision").getAsLong() : 0;
+                respond(exchange, maintenance.hashKv(revision), this::hashResponse, PeerApiRouter::hashError);
+            } catch (JsonParseException | IllegalStateException | NumberFormatException malformed) {
+                exchange.respond(CompleteHttpResponse.error(400, "error unmarshalling request"));
+            }
+        });
+    }
+
+    private CompleteHttpResponse hashResponse(HashKVResponse hash) {
+        JsonBuilder json = new JsonBuilder()
+                .with("header", JsonBuilder.object("revision", hash.getHeader().getRevision()))
+                .with("hash", Integer.toUnsignedLong(hash.getHash()))
+                .with("compact_revision", hash.getCompactRevision())
+                .with("hash_revision", hash.getHashRevision());
+        return CompleteHttpResponse.json(200, json.toString()).with(LocalMember.CLUSTER, clusterId);
+    }
+
+    /** Uses the store's error text, without the prefix {@code etcdserver:} that clients get. */
+    private static CompleteHttpResponse hashError(EtcdError error) {
+        return CompleteHttpResponse.error(400, error.message().replaceFirst("^etcdserver: ", ""));
     }
 
     /** Tells a joining member whether a downgrade of the cluster is in progress. */
-    public static final class DowngradeRequestHandler {
-        private final String clusterId;
-        private final DowngradeOperations downgrades;
-
-        public DowngradeRequestHandler(long clusterId, DowngradeOperations downgrades) {
-            this.clusterId = Long.toHexString(clusterId);
-            this.downgrades = downgrades;
+    private ExchangeListener isDowngrading(HttpServerExchange exchange) {
+        if (!exchange.head().isGet()) {
+            return exchange.respondAtOnce(CompleteHttpResponse.methodNotAllowed("GET"));
         }
-
-        ExchangeListener enabled(HttpServerExchange exchange) {
-            if (!exchange.head().isGet()) {
-                exchange.respond(CompleteHttpResponse.methodNotAllowed("GET"));
-                return ExchangeListener.IGNORING;
-            }
-            downgrades
-                    .isActive()
-                    .whenComplete((isUnderWay, failure) ->
-                            exchange.respond(answer(isUnderWay, failure).with("X-Etcd-Cluster-ID", clusterId)));
-            return ExchangeListener.IGNORING;
-        }
-
-        private static CompleteHttpResponse answer(Boolean isUnderWay, @Nullable Throwable failure) {
-            return failure == null
-                    ? CompleteHttpResponse.of(200, "text/plain", isUnderWay.toString())
+        downgrades.isActive().whenComplete((isActive, failure) -> {
+            CompleteHttpResponse response = failure == null
+                    ? CompleteHttpResponse.of(200, "text/plain", isActive.toString())
                     : CompleteHttpResponse.error(
                             500,
                             "failed linearized read: "
                                     + CompletionCause.of(failure).getMessage());
+            exchange.respond(response.with(LocalMember.CLUSTER, clusterId));
+        });
+        return ExchangeListener.IGNORING;
+    }
+
+    /** Responds with the result, or with what {@code onError} makes of an etcd error. */
+    private static <T> void respond(
+            HttpServerExchange exchange,
+            CompletionStage<T> result,
+            Function<T, CompleteHttpResponse> response,
+            Function<EtcdError, CompleteHttpResponse> onError) {
+        result.whenComplete((value, failure) -> {
+            if (failure == null) {
+                exchange.respond(response.apply(value));
+            } else if (CompletionCause.of(failure) instanceof RequestRejectedException rejected) {
+                exchange.respond(onError.apply(rejected.error()));
+            } else {
+                exchange.respond(internalError());
+            }
+        });
+    }
+
+    /** Reads a POST request with a protobuf message. */
+    private static <M> ExchangeListener readMessage(
+            HttpServerExchange exchange, Parser<M> parser, Consumer<M> onMessage) {
+        return readRequest(exchange, "POST", body -> {
+            try {
+                onMessage.accept(parser.parseFrom(body));
+            } catch (InvalidProtocolBufferException malformed) {
+                exchange.respond(CompleteHttpResponse.error(400, "error unmarshalling request"));
+            }
+        });
+    }
+
+    /** Reads the whole body, or rejects the request at once if its method is wrong. */
+    private static ExchangeListener readRequest(HttpServerExchange exchange, String method, Consumer<byte[]> onBody) {
+        if (!exchange.head().method().equals(method)) {
+            return exchange.respondAtOnce(CompleteHttpResponse.methodNotAllowed(method));
         }
+        return new BodyAggregator(exchange, MAX_REQUEST_BYTES) {
+            @Override
+            protected void onBody(byte[] body) {
+                onBody.accept(body);
+            }
+
+            @Override
+            protected void onTooLarge(long atLeastBytes) {
+                exchange.respond(CompleteHttpResponse.error(413, "request body too large"));
+            }
+        };
+    }
+
+    private static CompleteHttpResponse message(Message response) {
+        return CompleteHttpResponse.of(200, "application/protobuf", Unpooled.wrappedBuffer(response.toByteArray()));
+    }
+
+    private static CompleteHttpResponse internalError() {
+        return CompleteHttpResponse.json(500, "{\"message\":\"Internal Server Error\"}");
     }
 }

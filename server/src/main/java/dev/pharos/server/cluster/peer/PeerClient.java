@@ -12,6 +12,9 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.MemberJson;
+import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.cluster.peer.connection.LocalMember;
+import dev.pharos.server.cluster.peer.connection.PeerThreads;
 import dev.pharos.server.network.tls.TlsContext;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
@@ -35,10 +38,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -67,15 +66,9 @@ public final class PeerClient implements AutoCloseable {
 
     /** @param timeout for one request to one URL */
     public PeerClient(Duration timeout, TlsContext tls) {
-        ThreadFactory threadFactory = task -> {
-            Thread thread = new Thread(task, "peer-questions");
-            thread.setDaemon(true);
-            return thread;
-        };
+
         // The queue is bounded by the number of open requests, which the callers limit.
-        this.threads = new ThreadPoolExecutor(
-                THREADS, THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threadFactory);
-        ((ThreadPoolExecutor) threads).allowCoreThreadTimeOut(true);
+        this.threads = PeerThreads.newPool("peer-questions", THREADS, Integer.MAX_VALUE);
         this.timeout = timeout;
         this.http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -114,12 +107,11 @@ public final class PeerClient implements AutoCloseable {
     }
 
     private CompletableFuture<String> fetchVersion(ClusterMember member, String field) {
+        Function<JsonElement, String> reader =
+                body -> body.getAsJsonObject().get(field).getAsString();
         return tryInTurn(
                 member.peerUrls(),
-                url -> get(url + "/version")
-                        .thenApply(response -> parseJson(
-                                response,
-                                body -> body.getAsJsonObject().get(field).getAsString())));
+                url -> send(request(url + "/version").GET()).thenApply(response -> parseJson(response, reader)));
     }
 
     /** Fetches what a member reports for the console, as JSON. Members of etcd reject this request. */
@@ -134,7 +126,8 @@ public final class PeerClient implements AutoCloseable {
 
     private CompletableFuture<String> fetchText(ClusterMember member, String path) {
         return tryInTurn(
-                member.peerUrls(), url -> get(url + path).thenApply(response -> new String(response.body(), UTF_8)));
+                member.peerUrls(),
+                url -> send(request(url + path).GET()).thenApply(response -> new String(response.body(), UTF_8)));
     }
 
     /** Asks the leader to promote a learner to a voting member. */
@@ -191,13 +184,12 @@ public final class PeerClient implements AutoCloseable {
 
     /** Fetches the hash of a member's data at a revision. */
     public CompletableFuture<PeerHashResponse> hashKv(ClusterMember member, PeerHashRequest request) {
-        JsonObject body = new JsonObject();
-        body.addProperty("revision", request.revision());
+        JsonBuilder body = JsonBuilder.object("revision", request.revision());
         return tryInTurn(
                 member.peerUrls(),
                 url -> send(request(url + "/members/hashkv")
                                 .timeout(request.timeout())
-                                .header("X-Etcd-Cluster-ID", Long.toHexString(request.clusterId()))
+                                .header(LocalMember.CLUSTER, Long.toHexString(request.clusterId()))
                                 .header("Content-Type", "application/json")
                                 .method("GET", BodyPublishers.ofString(body.toString())))
                         .thenApply(response -> parseJson(response, PeerHashResponse::read)));
@@ -205,10 +197,6 @@ public final class PeerClient implements AutoCloseable {
 
     private HttpRequest.Builder request(String url) {
         return HttpRequest.newBuilder(URI.create(url)).timeout(timeout);
-    }
-
-    private CompletableFuture<HttpResponse<byte[]>> get(String url) {
-        return send(request(url).GET());
     }
 
     private <T> CompletableFuture<T> post(String url, Message message, Parser<T> parser) {
@@ -239,11 +227,13 @@ public final class PeerClient implements AutoCloseable {
                     ? CompletableFuture.failedFuture(CompletionCause.of(failure))
                     : attempt(url, request));
         }
-        return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                CompletionCause.of(failure) instanceof PeerRejectedException
-                        ? CompletionCause.of(failure)
-                        : new PeerUnreachableException(
-                                "no response from " + urls + ": " + CompletionCause.of(failure))));
+        return result.exceptionallyCompose(failure -> {
+            Throwable cause = CompletionCause.of(failure);
+            return CompletableFuture.failedFuture(
+                    cause instanceof PeerRejectedException
+                            ? cause
+                            : new PeerUnreachableException("no response from " + urls + ": " + cause));
+        });
     }
 
     private static <T> CompletableFuture<T> attempt(String url, Function<String, CompletableFuture<T>> request) {
@@ -255,7 +245,7 @@ public final class PeerClient implements AutoCloseable {
     }
 
     private static RemoteCluster toRemoteCluster(HttpResponse<byte[]> response) {
-        String id = response.headers().firstValue("X-Etcd-Cluster-ID").orElse("");
+        String id = response.headers().firstValue(LocalMember.CLUSTER).orElse("");
         try {
             return new RemoteCluster(Long.parseUnsignedLong(id, 16), parseJson(response, PeerClient::members));
         } catch (NumberFormatException malformed) {
@@ -362,13 +352,8 @@ public final class PeerClient implements AutoCloseable {
     public record PeerHashResponse(long hash, long compactRevision, long revision) {
         static PeerHashResponse read(JsonElement body) {
             JsonObject json = body.getAsJsonObject();
-            JsonElement header = json.get("header");
-            JsonElement revision =
-                    header == null ? null : header.getAsJsonObject().get("revision");
-            return new PeerHashResponse(
-                    number(json, "hash"),
-                    number(json, "compact_revision"),
-                    revision == null ? 0 : revision.getAsLong());
+            long revision = json.has("header") ? number(json.get("header").getAsJsonObject(), "revision") : 0;
+            return new PeerHashResponse(number(json, "hash"), number(json, "compact_revision"), revision);
         }
 
         private static long number(JsonObject json, String name) {

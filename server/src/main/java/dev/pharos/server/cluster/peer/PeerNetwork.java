@@ -12,7 +12,7 @@ import dev.pharos.server.cluster.peer.connection.PeerConnectionOptions;
 import dev.pharos.server.cluster.peer.connection.PeerConnections;
 import dev.pharos.server.cluster.peer.connection.PeerDialer;
 import dev.pharos.server.cluster.peer.connection.PeerListener;
-import dev.pharos.server.cluster.peer.connection.PeerUrl;
+import dev.pharos.server.cluster.peer.connection.PeerThreads;
 import dev.pharos.server.network.http.RequestHandler;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,17 +22,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The network between members, in etcd's peer protocol. Messages to a member wait in a bounded queue and are sent at
- * most once; messages that don't fit, or whose stream ends, are dropped and reported to the Raft node. Thread-safe;
- * nothing blocks except {@link #close}.
+ * The network between members, in etcd's peer protocol, so that members of etcd and of Pharos can form one cluster.
+ *
+ * <pre>
+ *   RaftNode --- send, sendSnapshot ---> PeerNetwork ---> PeerConnections, one for each member
+ *   Inbox    <--- DeferredInbox -------- PeerConnections, RaftRequestRouter (/raft, /raft/stream, /raft/snapshot)
+ *   files    <--- SnapshotSink, SnapshotSource --- SnapshotReceiver, SnapshotSender
+ * </pre>
+ *
+ * <p>Raft repeats what is lost, so the network never does. Messages to a member wait in a bounded queue and are sent at
+ * most once; messages that don't fit, or whose stream ends, are dropped and reported to the Raft node. The
+ * {@link PeerRegistry} replaces its map of connections as a whole, so that the Raft thread finds them without a lock.
+ *
+ * <p>Requests run on the event loops, and snapshot transfers on threads of their own because they wait for the disk.
+ * Thread-safe; nothing blocks except {@link #close}.
  */
 public final class PeerNetwork implements Transport, AutoCloseable {
     private static final int RECEIVER_THREADS = 2;
@@ -49,14 +57,7 @@ public final class PeerNetwork implements Transport, AutoCloseable {
     private PeerNetwork(PeerConnectionContext context, SnapshotTransferPorts snapshots) {
         this.context = context;
         this.registry = new PeerRegistry(context);
-        this.receiverThreads = new ThreadPoolExecutor(
-                RECEIVER_THREADS,
-                RECEIVER_THREADS,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                DaemonThreadFactory.named("peer-snapshot-in"));
-        receiverThreads.allowCoreThreadTimeOut(true);
+        this.receiverThreads = PeerThreads.newPool("peer-snapshot-in-%d", RECEIVER_THREADS, Integer.MAX_VALUE);
         this.snapshotReceiver = new SnapshotReceiver(context, registry, snapshots.sink(), receiverThreads);
         this.snapshotSender = new SnapshotSender(context, snapshots.source());
         this.requestRouter = new RaftRequestRouter(context, registry, snapshotReceiver);
@@ -77,18 +78,10 @@ public final class PeerNetwork implements Transport, AutoCloseable {
             PeerDialer dialer,
             SnapshotTransferPorts snapshots,
             PeerListener listener) {
-        self.peerUrls().forEach(url -> reportIfInvalid(self.id(), url, listener));
+        PeerRegistry.parseUrls(self.id(), self.peerUrls(), listener);
 
         PeerConnectionContext context = new PeerConnectionContext(self, options, dialer, new DeferredInbox(), listener);
         return new PeerNetwork(context, snapshots);
-    }
-
-    private static void reportIfInvalid(long self, String url, PeerListener listener) {
-        try {
-            PeerUrl.parse(url);
-        } catch (IllegalArgumentException invalid) {
-            listener.invalidPeerUrl(self, String.valueOf(invalid.getMessage()));
-        }
     }
 
     /** Starts passing received messages to the Raft node. Messages that arrived earlier were dropped. */
@@ -165,20 +158,6 @@ public final class PeerNetwork implements Transport, AutoCloseable {
 
     /** The source and the sink of snapshot transfers. */
     public record SnapshotTransferPorts(SnapshotSource source, SnapshotSink sink) {}
-
-    /** Creates named daemon threads, which don't keep the process alive. */
-    static final class DaemonThreadFactory {
-        private DaemonThreadFactory() {}
-
-        static ThreadFactory named(String name) {
-            AtomicInteger count = new AtomicInteger();
-            return task -> {
-                Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
-                thread.setDaemon(true);
-                return thread;
-            };
-        }
-    }
 
     /** Port: provides the snapshots for other members. */
     @FunctionalInterface

@@ -1,8 +1,11 @@
 package dev.pharos.server.cluster.peer;
 
+import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.server.cluster.peer.connection.PeerConnectionContext;
 import dev.pharos.server.cluster.peer.connection.PeerConnections;
+import dev.pharos.server.cluster.peer.connection.PeerListener;
 import dev.pharos.server.cluster.peer.connection.PeerUrl;
+import dev.pharos.server.network.http.CompleteHttpResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -66,6 +69,17 @@ final class PeerRegistry {
         return state.removed().contains(id);
     }
 
+    /** Returns the response to a received message that must not reach the Raft node; empty if it may. */
+    Optional<CompleteHttpResponse> rejection(RaftMessage message) {
+        if (isRemoved(message.from())) {
+            return Optional.of(
+                    CompleteHttpResponse.json(403, "{\"message\":\"cannot process message from removed member\"}"));
+        }
+        return message.to() == context.self().id()
+                ? Optional.empty()
+                : Optional.of(CompleteHttpResponse.error(500, "error processing raft message"));
+    }
+
     synchronized void update(Map<Long, List<String>> addresses, Set<Long> removed) {
         if (closed) {
             return;
@@ -74,7 +88,7 @@ final class PeerRegistry {
         Map<Long, PeerConnections> members = new HashMap<>();
         addresses.forEach((id, urls) -> {
             if (id != context.self().id()) {
-                members.put(id, connectOrUpdate(id, before.members().get(id), parseUrls(id, urls)));
+                members.put(id, connectOrUpdate(id, before.members().get(id), parseUrls(id, urls, context.listener())));
             }
         });
         Map<Long, PeerConnections> unknownPeers = new HashMap<>(before.unknownPeers());
@@ -101,14 +115,15 @@ final class PeerRegistry {
         });
     }
 
-    private List<PeerUrl> parseUrls(long id, List<String> texts) {
+    /** Returns the valid URLs, and reports the others. */
+    static List<PeerUrl> parseUrls(long id, List<String> texts, PeerListener listener) {
         List<PeerUrl> urls = new ArrayList<>();
         for (String text : texts) {
             try {
                 urls.add(PeerUrl.parse(text));
             } catch (IllegalArgumentException invalid) {
                 // The member may have another peer URL. If it has none, its connections report that.
-                context.listener().invalidPeerUrl(id, String.valueOf(invalid.getMessage()));
+                listener.invalidPeerUrl(id, String.valueOf(invalid.getMessage()));
             }
         }
         return urls;
@@ -124,7 +139,7 @@ final class PeerRegistry {
         if (closed || !isNew || texts.isEmpty() || before.unknownPeers().size() >= MAX_UNKNOWN_PEERS) {
             return;
         }
-        List<PeerUrl> urls = parseUrls(id, texts);
+        List<PeerUrl> urls = parseUrls(id, texts, context.listener());
         if (!urls.isEmpty()) {
             Map<Long, PeerConnections> unknownPeers = new HashMap<>(before.unknownPeers());
             unknownPeers.put(id, PeerConnections.withoutStreams(context, id, urls));

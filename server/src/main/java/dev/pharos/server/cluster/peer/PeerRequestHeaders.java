@@ -15,15 +15,11 @@ final class PeerRequestHeaders {
     /** The version of members that send no version header, as etcd assumes it. */
     private static final String DEFAULT_VERSION = "2.0.0";
 
-    private final LocalMember self;
-
-    PeerRequestHeaders(LocalMember self) {
-        this.self = self;
-    }
+    private PeerRequestHeaders() {}
 
     /** Returns why the sender's request must be rejected; empty if its version and cluster match. */
-    Optional<String> rejection(RequestHead head) {
-        if (!isCompatible(head)) {
+    static Optional<String> rejection(RequestHead head, LocalMember self) {
+        if (!isCompatible(head, self)) {
             return Optional.of("incompatible version");
         }
         boolean sameCluster = head.header(LocalMember.CLUSTER)
@@ -32,7 +28,7 @@ final class PeerRequestHeaders {
         return sameCluster ? Optional.empty() : Optional.of("cluster ID mismatch");
     }
 
-    private boolean isCompatible(RequestHead head) {
+    private static boolean isCompatible(RequestHead head, LocalMember self) {
         Optional<MemberVersion> theirs = version(head, LocalMember.VERSION);
         Optional<MemberVersion> theirMinimum = version(head, LocalMember.MINIMUM_VERSION);
         Optional<MemberVersion> ours = MemberVersion.parse(self.serverVersion());

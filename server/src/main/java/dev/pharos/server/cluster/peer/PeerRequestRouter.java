@@ -1,9 +1,7 @@
 package dev.pharos.server.cluster.peer;
 
-import com.google.gson.JsonArray;
-import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterState;
-import dev.pharos.kvstore.cluster.MemberJson;
+import dev.pharos.server.cluster.peer.connection.LocalMember;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
@@ -23,35 +21,22 @@ public final class PeerRequestRouter implements RequestHandler {
     private final RequestHandler raft;
 
     /**
-     * Creates a router without Raft's paths.
+     * Creates the router.
      *
+     * @param raft handles {@code /raft} and the paths below it: {@link PeerNetwork#requestHandler}
      * @param peerApi handles all other paths
      */
     public PeerRequestRouter(
-            long clusterId, Supplier<ClusterState> cluster, MemberHealthSource member, RequestHandler peerApi) {
-        this(clusterId, cluster, new VersionPage(member), peerApi, peerApi);
-    }
-
-    private PeerRequestRouter(
             long clusterId,
             Supplier<ClusterState> cluster,
-            RequestHandler version,
+            MemberHealthSource member,
             RequestHandler peerApi,
             RequestHandler raft) {
         this.clusterId = clusterId;
         this.cluster = cluster;
-        this.version = version;
+        this.version = new VersionPage(member);
         this.peerApi = peerApi;
         this.raft = raft;
-    }
-
-    /**
-     * Returns the same router with Raft's paths.
-     *
-     * @param network handles {@code /raft} and the paths below it: {@link PeerNetwork#requestHandler}
-     */
-    public PeerRequestRouter withRaft(RequestHandler network) {
-        return new PeerRequestRouter(clusterId, cluster, version, peerApi, network);
     }
 
     @Override
@@ -69,15 +54,9 @@ public final class PeerRequestRouter implements RequestHandler {
 
     private ExchangeListener members(HttpServerExchange exchange) {
         if (!exchange.head().isGet()) {
-            exchange.respond(CompleteHttpResponse.methodNotAllowed("GET"));
-            return ExchangeListener.IGNORING;
+            return exchange.respondAtOnce(CompleteHttpResponse.methodNotAllowed("GET"));
         }
-        JsonArray members = new JsonArray();
-        for (ClusterMember member : cluster.get().sorted()) {
-            members.add(MemberJson.object(member));
-        }
-        exchange.respond(
-                CompleteHttpResponse.json(200, members + "\n").with("X-Etcd-Cluster-ID", Long.toHexString(clusterId)));
-        return ExchangeListener.IGNORING;
+        CompleteHttpResponse members = PeerApiRouter.memberList(cluster.get().sorted());
+        return exchange.respondAtOnce(members.with(LocalMember.CLUSTER, Long.toHexString(clusterId)));
     }
 }

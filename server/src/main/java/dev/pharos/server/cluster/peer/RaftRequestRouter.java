@@ -17,18 +17,18 @@ import dev.pharos.server.network.http.RequestHandler;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Routes HTTP requests for {@code /raft} and the paths below it. Called on event loops. */
 final class RaftRequestRouter implements RequestHandler {
     private final PeerConnectionContext context;
     private final PeerRegistry registry;
-    private final PeerRequestHeaders headers;
     private final SnapshotReceiver snapshotReceiver;
 
     RaftRequestRouter(PeerConnectionContext context, PeerRegistry registry, SnapshotReceiver snapshotReceiver) {
         this.context = context;
         this.registry = registry;
-        this.headers = new PeerRequestHeaders(context.self());
+
         this.snapshotReceiver = snapshotReceiver;
     }
 
@@ -39,76 +39,69 @@ final class RaftRequestRouter implements RequestHandler {
             return stream(exchange, path.substring(StreamType.PATH.length()));
         }
         return switch (path) {
-            case "/raft" -> readPost(exchange, () -> new RaftMessageRequest(exchange, context, registry));
+            case "/raft" -> readPost(exchange, () -> new RaftMessageRequest(exchange));
             case "/raft/snapshot" -> readPost(exchange, () -> snapshotReceiver.begin(exchange));
             case "/raft/probing" -> respondToProbe(exchange);
-            default -> reject(exchange, CompleteHttpResponse.notFound());
+            default -> exchange.respondAtOnce(CompleteHttpResponse.notFound());
         };
     }
 
     private static ExchangeListener respondToProbe(HttpServerExchange exchange) {
-        exchange.respond(CompleteHttpResponse.of(
+        return exchange.respondAtOnce(CompleteHttpResponse.of(
                 200, CompleteHttpResponse.TEXT, "{\"OK\":true,\"Now\":\"" + Instant.now() + "\"}\n"));
-        return ExchangeListener.IGNORING;
     }
 
-    /** Starts to read the body of a POST request. */
-    @FunctionalInterface
-    private interface BodyReader {
-        ExchangeListener begin();
-    }
-
-    private ExchangeListener readPost(HttpServerExchange exchange, BodyReader bodyReader) {
+    private ExchangeListener readPost(HttpServerExchange exchange, Supplier<ExchangeListener> bodyReader) {
         if (!exchange.head().method().equals("POST")) {
-            return reject(exchange, CompleteHttpResponse.methodNotAllowed("POST"));
+            return exchange.respondAtOnce(CompleteHttpResponse.methodNotAllowed("POST"));
         }
         exchange.addHeader(LocalMember.CLUSTER, Long.toHexString(context.self().clusterId()));
-        Optional<String> rejection = headers.rejection(exchange.head());
+        Optional<String> rejection = PeerRequestHeaders.rejection(exchange.head(), context.self());
         if (rejection.isPresent()) {
-            return reject(exchange, CompleteHttpResponse.error(412, rejection.get()));
+            return exchange.respondAtOnce(CompleteHttpResponse.error(412, rejection.get()));
         }
         PeerRequestHeaders.sender(exchange.head())
                 .ifPresent(sender -> registry.addUnknownPeer(sender, PeerRequestHeaders.peerUrls(exchange.head())));
         if (!context.inbox().isAttached()) {
-            return reject(exchange, CompleteHttpResponse.error(503, "the member is starting"));
+            return exchange.respondAtOnce(CompleteHttpResponse.error(503, "the member is starting"));
         }
-        return bodyReader.begin();
+        return bodyReader.get();
     }
 
     private ExchangeListener stream(HttpServerExchange exchange, String typeAndReceiver) {
         if (!exchange.head().isGet()) {
-            return reject(exchange, CompleteHttpResponse.methodNotAllowed("GET"));
+            return exchange.respondAtOnce(CompleteHttpResponse.methodNotAllowed("GET"));
         }
         exchange.addHeader(LocalMember.VERSION, context.self().serverVersion());
         exchange.addHeader(LocalMember.CLUSTER, Long.toHexString(context.self().clusterId()));
-        Optional<String> rejection = headers.rejection(exchange.head());
+        Optional<String> rejection = PeerRequestHeaders.rejection(exchange.head(), context.self());
         if (rejection.isPresent()) {
-            return reject(exchange, CompleteHttpResponse.error(412, rejection.get()));
+            return exchange.respondAtOnce(CompleteHttpResponse.error(412, rejection.get()));
         }
         int slash = typeAndReceiver.indexOf('/');
         Optional<StreamType> type =
                 StreamType.ofPathName(slash < 0 ? typeAndReceiver : typeAndReceiver.substring(0, slash));
         if (slash < 0 || type.isEmpty()) {
-            return reject(exchange, CompleteHttpResponse.error(404, "invalid path"));
+            return exchange.respondAtOnce(CompleteHttpResponse.error(404, "invalid path"));
         }
         Optional<Long> receiver = PeerRequestHeaders.memberId(typeAndReceiver.substring(slash + 1));
         return receiver.isEmpty()
-                ? reject(exchange, CompleteHttpResponse.error(404, "invalid from"))
+                ? exchange.respondAtOnce(CompleteHttpResponse.error(404, "invalid from"))
                 : openStream(exchange, type.get(), receiver.get());
     }
 
     private ExchangeListener openStream(HttpServerExchange exchange, StreamType type, long receiver) {
         if (registry.isRemoved(receiver)) {
-            return reject(exchange, CompleteHttpResponse.error(410, "removed member"));
+            return exchange.respondAtOnce(CompleteHttpResponse.error(410, "removed member"));
         }
         Optional<PeerConnections> peer = registry.member(receiver);
         if (peer.isEmpty()) {
             registry.addUnknownPeer(receiver, PeerRequestHeaders.peerUrls(exchange.head()));
-            return reject(exchange, CompleteHttpResponse.error(404, "error sender not found"));
+            return exchange.respondAtOnce(CompleteHttpResponse.error(404, "error sender not found"));
         }
         String addressee = exchange.head().header(LocalMember.TO).orElse("");
         if (!addressee.equals(Long.toHexString(context.self().id()))) {
-            return reject(exchange, CompleteHttpResponse.error(412, "to field mismatch"));
+            return exchange.respondAtOnce(CompleteHttpResponse.error(412, "to field mismatch"));
         }
         peer.get().setLacksV2(PeerRequestHeaders.lacksV2(exchange.head()));
         // Accept the stream first, so that it exists when the peer sees the response.
@@ -117,22 +110,13 @@ final class RaftRequestRouter implements RequestHandler {
         return stream;
     }
 
-    private static ExchangeListener reject(HttpServerExchange exchange, CompleteHttpResponse httpResponse) {
-        exchange.respond(httpResponse);
-        return ExchangeListener.IGNORING;
-    }
-
     /** Receives one Raft message in the body of a POST request. Owned by the event loop of the exchange. */
-    private static final class RaftMessageRequest extends BodyAggregator {
+    private final class RaftMessageRequest extends BodyAggregator {
         private final HttpServerExchange exchange;
-        private final PeerConnectionContext context;
-        private final PeerRegistry registry;
 
-        RaftMessageRequest(HttpServerExchange exchange, PeerConnectionContext context, PeerRegistry registry) {
+        RaftMessageRequest(HttpServerExchange exchange) {
             super(exchange, context.options().limits().maxMessageBytes());
             this.exchange = exchange;
-            this.context = context;
-            this.registry = registry;
         }
 
         @Override
@@ -152,8 +136,7 @@ final class RaftRequestRouter implements RequestHandler {
             if (message.isEmpty() || message.get() instanceof InstallSnapshot) {
                 return CompleteHttpResponse.error(500, "error processing raft message");
             }
-            Optional<CompleteHttpResponse> rejection =
-                    PeerMessageFilter.rejection(message.get(), context.self().id(), registry);
+            Optional<CompleteHttpResponse> rejection = registry.rejection(message.get());
             if (rejection.isEmpty()) {
                 context.listener().received(registry.reportedId(message.get().from()), bytes);
                 context.inbox().receive(message.get());

@@ -2,12 +2,12 @@ package dev.pharos.server.cluster.peer;
 
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.transport.Transport.SnapshotDelivery;
-import dev.pharos.server.cluster.peer.PeerNetwork.DaemonThreadFactory;
 import dev.pharos.server.cluster.peer.PeerNetwork.OutgoingSnapshot;
 import dev.pharos.server.cluster.peer.PeerNetwork.SnapshotSource;
 import dev.pharos.server.cluster.peer.connection.PeerConnectionContext;
 import dev.pharos.server.cluster.peer.connection.PeerConnections;
 import dev.pharos.server.cluster.peer.connection.PeerListener;
+import dev.pharos.server.cluster.peer.connection.PeerThreads;
 import dev.pharos.server.cluster.peer.connection.PeerUrl;
 import dev.pharos.server.cluster.peer.connection.SnapshotHeaderCodec;
 import dev.pharos.server.cluster.peer.connection.SnapshotUploadStream;
@@ -15,7 +15,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -34,14 +33,7 @@ final class SnapshotSender {
         this.context = context;
         this.source = source;
         this.listener = context.listener();
-        this.threads = new ThreadPoolExecutor(
-                MAX_TRANSFERS,
-                MAX_TRANSFERS,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_QUEUED),
-                DaemonThreadFactory.named("peer-snapshot-out"));
-        threads.allowCoreThreadTimeOut(true);
+        this.threads = PeerThreads.newPool("peer-snapshot-out-%d", MAX_TRANSFERS, MAX_QUEUED);
     }
 
     /** Sends a snapshot asynchronously and always reports the outcome to {@code delivery}. */
@@ -61,8 +53,8 @@ final class SnapshotSender {
         }
     }
 
-    boolean awaitTermination(Duration timeout) throws InterruptedException {
-        return threads.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    void awaitTermination(Duration timeout) throws InterruptedException {
+        threads.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Sends one snapshot to one member. Owned by the thread that runs it. */
@@ -117,7 +109,7 @@ final class SnapshotSender {
                     SnapshotUploadStream upload = SnapshotUploadStream.open(context, url)) {
                 ByteBuf header = Unpooled.directBuffer();
                 SnapshotHeaderCodec.write(new InstallSnapshot(message.envelope(), snapshot.snapshot()), header);
-                upload.writeHeader(header);
+                upload.send(header);
                 long headerBytes = upload.bytes();
                 snapshot.writeTo(upload);
                 long bodyBytes = upload.bytes() - headerBytes;

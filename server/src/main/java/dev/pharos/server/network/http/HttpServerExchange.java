@@ -141,6 +141,12 @@ public final class HttpServerExchange {
         respond(httpResponse, () -> {});
     }
 
+    /** Responds to a request whose body doesn't matter, and returns the listener for its handler to return. */
+    public ExchangeListener respondAtOnce(CompleteHttpResponse response) {
+        respond(response);
+        return ExchangeListener.IGNORING;
+    }
+
     /**
      * Sends a complete response.
      *

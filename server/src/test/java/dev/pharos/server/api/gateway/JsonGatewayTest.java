@@ -450,7 +450,7 @@ class JsonGatewayTest {
 
     @Test
     void all_paths_of_etcd_exist() {
-        assertThat(JsonGateway.paths())
+        assertThat(GatewayRoutes.paths())
                 .hasSize(51)
                 .contains("/v3/kv/range", "/v3/watch", "/v3/kv/lease/leases", "/v3/maintenance/transfer-leadership")
                 .contains("/v3/auth/user/changepw", "/v3/election/observe", "/v3/lock/unlock");

@@ -43,7 +43,7 @@ class SnapshotStreamerTest {
         }
         txn.end();
         store.publish();
-        streamer = new SnapshotStreamer(() -> Backup.of(backend));
+        streamer = new SnapshotStreamer(() -> Backup.of(backend), nanos -> {});
     }
 
     @AfterEach

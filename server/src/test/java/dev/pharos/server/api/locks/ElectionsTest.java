@@ -3,7 +3,6 @@ package dev.pharos.server.api.locks;
 import static dev.pharos.server.api.locks.ControlledKvClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.server.api.locks.ElectionService.Elections;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.v3electionpb.CampaignRequest;
 import dev.pharos.wire.proto.v3electionpb.CampaignResponse;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Test;
 class ElectionsTest {
     private final ControlledKvClient store = new ControlledKvClient();
     private final InMemoryKeyValues pairs = store.pairs();
-    private final Elections elections = new Elections(store);
 
     @BeforeEach
     void leases() {
@@ -69,7 +67,8 @@ class ElectionsTest {
         store.runAll();
         long entered = pairs.revision();
         assertThat(second.outcome().toCompletableFuture()).isNotDone();
-        done(elections.resign(ResignRequest.newBuilder().setLeader(leader).build()));
+        done(ElectionService.resign(
+                store, ResignRequest.newBuilder().setLeader(leader).build()));
         CampaignResponse elected = done(second.outcome());
         assertThat(elected.getLeader().getRev()).isEqualTo(entered);
         assertThat(elected.getHeader().getRevision()).isEqualTo(entered);
@@ -120,16 +119,16 @@ class ElectionsTest {
         LeaderKey leader = elected(1, "a").getLeader();
         pairs.delete("chair/1");
         elected(1, "c");
-        ResignResponse resigned = done(
-                elections.resign(ResignRequest.newBuilder().setLeader(leader).build()));
+        ResignResponse resigned = done(ElectionService.resign(
+                store, ResignRequest.newBuilder().setLeader(leader).build()));
         assertThat(resigned.getHeader()).isEqualTo(pairs.header());
         assertThat(value("chair/1")).isEqualTo("c");
     }
 
     @Test
     void proclaim_and_resign_require_a_leader_field() {
-        refused(EtcdError.LEADER_FIELD_MISSING, elections.proclaim(ProclaimRequest.getDefaultInstance()));
-        refused(EtcdError.LEADER_FIELD_MISSING, elections.resign(ResignRequest.getDefaultInstance()));
+        refused(EtcdError.LEADER_FIELD_MISSING, ElectionService.proclaim(store, ProclaimRequest.getDefaultInstance()));
+        refused(EtcdError.LEADER_FIELD_MISSING, ElectionService.resign(store, ResignRequest.getDefaultInstance()));
     }
 
     @Test
@@ -141,21 +140,23 @@ class ElectionsTest {
     void the_leader_is_the_oldest_key() {
         LeaderRequest request =
                 LeaderRequest.newBuilder().setName(bytes("chair")).build();
-        refused(EtcdError.ELECTION_NO_LEADER, elections.leader(request));
+        refused(EtcdError.ELECTION_NO_LEADER, ElectionService.leader(store, request));
         elected(2, "b");
         campaign(1, "a");
         store.runAll();
-        LeaderResponse leader = done(elections.leader(request));
+        LeaderResponse leader = done(ElectionService.leader(store, request));
         assertThat(leader.getKv()).isEqualTo(pairs.get("chair/2").orElseThrow());
         assertThat(leader.getHeader()).isEqualTo(pairs.header());
     }
 
     private CancellableResult<CampaignResponse> campaign(long lease, String value) {
-        return elections.campaign(CampaignRequest.newBuilder()
-                .setName(bytes("chair"))
-                .setLease(lease)
-                .setValue(bytes(value))
-                .build());
+        return ElectionService.campaign(
+                store,
+                CampaignRequest.newBuilder()
+                        .setName(bytes("chair"))
+                        .setLease(lease)
+                        .setValue(bytes(value))
+                        .build());
     }
 
     private CampaignResponse elected(long lease, String value) {
@@ -163,10 +164,12 @@ class ElectionsTest {
     }
 
     private CompletionStage<ProclaimResponse> proclaim(LeaderKey leader, String value) {
-        return elections.proclaim(ProclaimRequest.newBuilder()
-                .setLeader(leader)
-                .setValue(bytes(value))
-                .build());
+        return ElectionService.proclaim(
+                store,
+                ProclaimRequest.newBuilder()
+                        .setLeader(leader)
+                        .setValue(bytes(value))
+                        .build());
     }
 
     private String value(String key) {

@@ -3,10 +3,8 @@ package dev.pharos.server.api.locks;
 import static dev.pharos.server.api.locks.ControlledKvClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.server.api.locks.ElectionService.Elections;
 import dev.pharos.server.api.locks.LeaderObservation.LeaderObserver;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.proto.v3electionpb.LeaderRequest;
 import dev.pharos.wire.proto.v3electionpb.LeaderResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +17,8 @@ class LeaderObservationTest {
     private final ControlledKvClient store = new ControlledKvClient();
     private final InMemoryKeyValues pairs = store.pairs();
     private final RecordingLeaderObserver observer = new RecordingLeaderObserver();
-    private final LeaderObservation observation = new Elections(store)
-            .observe(LeaderRequest.newBuilder().setName(bytes("chair")).build(), observer);
+    private final LeaderObservation observation =
+            new LeaderObservation(store, new LockQueueKeys(bytes("chair")), observer);
 
     @Test
     void the_leader_and_its_proclaimed_values_are_observed() {

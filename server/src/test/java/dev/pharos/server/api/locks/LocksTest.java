@@ -3,7 +3,6 @@ package dev.pharos.server.api.locks;
 import static dev.pharos.server.api.locks.ControlledKvClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.server.api.locks.LockService.Locks;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.v3lockpb.LockRequest;
 import dev.pharos.wire.proto.v3lockpb.LockResponse;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LocksTest {
     private final ControlledKvClient store = new ControlledKvClient();
     private final InMemoryKeyValues pairs = store.pairs();
-    private final Locks locks = new Locks(store);
 
     @BeforeEach
     void leases() {
@@ -77,7 +75,7 @@ class LocksTest {
         UnlockRequest request =
                 UnlockRequest.newBuilder().setKey(bytes("door/1")).build();
         for (int i = 0; i < 2; i++) {
-            var unlocked = locks.unlock(request).toCompletableFuture();
+            var unlocked = LockService.unlock(store, request).toCompletableFuture();
             store.runAll();
             assertThat(unlocked).isCompleted();
             assertThat(unlocked.join().getHeader()).isEqualTo(pairs.header());
@@ -256,7 +254,8 @@ class LocksTest {
     }
 
     private CancellableResult<LockResponse> lock(String name, long lease) {
-        return locks.lock(
+        return LockService.lock(
+                store,
                 LockRequest.newBuilder().setName(bytes(name)).setLease(lease).build());
     }
 

@@ -23,10 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** Streams whose other side misbehaves. */
 final class PeerStreamLifecycleTest {
-    private static final PeerConnectionOptions SHORT_TIMEOUTS = PeerConnectionOptions.defaults()
-            .withReadTimeout(Duration.ofMillis(600))
-            .withWriteTimeout(Duration.ofMillis(500))
-            .withProbeInterval(Duration.ofHours(1));
+    private static final PeerConnectionOptions SHORT_TIMEOUTS =
+            TestMember.options(Duration.ofMillis(600), Duration.ofMillis(500), Duration.ofHours(1));
     private static final int MORE_THAN_FIT = 10_000;
 
     private final List<AutoCloseable> open = new ArrayList<>();

@@ -13,6 +13,7 @@ import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpConnection;
 import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.network.limits.ReceiveLimits;
 import dev.pharos.server.network.tls.TestTls;
 import java.net.URI;
 import java.time.Duration;
@@ -28,7 +29,7 @@ final class TestMember implements AutoCloseable {
     static final long CLUSTER = 0xc1;
 
     private static final PeerConnectionOptions OPTIONS =
-            PeerConnectionOptions.defaults().withProbeInterval(Duration.ofMillis(50));
+            options(Duration.ofSeconds(5), Duration.ofSeconds(5), Duration.ofMillis(50));
 
     final long id;
     final RecordingInbox inbox = new RecordingInbox();
@@ -135,5 +136,10 @@ final class TestMember implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         loops.close();
+    }
+
+    static PeerConnectionOptions options(Duration readTimeout, Duration writeTimeout, Duration probeInterval) {
+        return new PeerConnectionOptions(
+                readTimeout, writeTimeout, Duration.ofSeconds(2), probeInterval, ReceiveLimits.of(32 << 20, 128 << 20));
     }
 }

@@ -63,7 +63,7 @@ final class AccessPage {
 
     /** An earlier user with the viewer's name, but another password, may have been somebody else. */
     private Optional<User> findUser(String name) {
-        AuthState now = request.sources().member().auth();
+        AuthState now = request.member().auth();
         return auth.findUser(name)
                 .filter(user -> request.viewer().isRoot()
                         || now.findUser(name).map(User::getPassword).equals(Optional.of(user.getPassword())));
@@ -85,24 +85,20 @@ final class AccessPage {
 
     private JsonBuilder describeUser(String name) {
         User user = auth.user(name);
-        return new JsonBuilder()
-                .with(
-                        "roles",
-                        user.getRolesList().stream().map(request::counted).toList())
+        List<String> roles = user.getRolesList().stream().map(request::counted).toList();
+        return JsonBuilder.object("roles", roles)
                 .with("hasPassword", !user.getOptions().getNoPassword());
     }
 
     private JsonBuilder describeRole(String name) {
         Role role = auth.role(name);
-        return new JsonBuilder()
-                .with("permissionCount", role.getKeyPermissionCount())
-                .with(
-                        "permissions",
-                        role.getKeyPermissionList().stream()
-                                .limit(MAX_ENTRIES)
-                                .takeWhile(each -> !request.isFull())
-                                .map(this::describe)
-                                .toList());
+        List<JsonBuilder> shown = role.getKeyPermissionList().stream()
+                .limit(MAX_ENTRIES)
+                .takeWhile(each -> !request.isFull())
+                .map(this::describe)
+                .toList();
+        return JsonBuilder.object("permissionCount", role.getKeyPermissionCount())
+                .with("permissions", shown);
     }
 
     private JsonBuilder describe(Permission permission) {

@@ -1,5 +1,7 @@
 package dev.pharos.server.api.console.page;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -132,6 +134,7 @@ final class ConfigPage {
     }
 
     private JsonBuilder describe(ConfigState state) {
+        Bytes content = state.files().get(request.key("key").toUtf8());
         JsonBuilder page = new JsonBuilder()
                 .with("folder", folder.prefix())
                 .with("isWritable", request.viewer().may(Access.WRITE, range(folder.prefix())))
@@ -150,10 +153,7 @@ final class ConfigPage {
                                 .limit(ConfigState.KEPT_VERSIONS)
                                 .map(version -> describe(state, version))
                                 .toList())
-                .with(
-                        "content",
-                        Optional.ofNullable(state.files().get(request.key("key").toUtf8()))
-                                .map(Bytes::toUtf8));
+                .with("content", Optional.ofNullable(content).map(Bytes::toUtf8));
         request.number("version").ifPresent(number -> {
             if (state.versions().containsKey(number)) {
                 Long former = state.versions().lowerKey(number);
@@ -161,20 +161,23 @@ final class ConfigPage {
                         "changes", changes(former == null ? Map.of() : filesOf(state, former), filesOf(state, number)));
             }
         });
+        return page.with("instances", describeReports(state));
+    }
+
+    private List<JsonBuilder> describeReports(ConfigState state) {
         List<JsonBuilder> instances = new ArrayList<>();
-        scan(folder.reports(), JsonSize::heapBytes).entrySet().stream()
-                .limit(MAX_ROWS)
-                .forEach(each -> ConfigReport.parse(each.getValue().value())
-                        .ifPresent(report -> instances.add(new JsonBuilder()
-                                .with(
-                                        "id",
-                                        PageRequest.shorten(Bytes.fromUtf8(each.getKey()
-                                                .substring(folder.reports().length()))))
-                                .with("instance", report.instance())
-                                .with("version", state.versionOf(report.state()))
-                                .with("state", report.summary())
-                                .with("details", report.details()))));
-        return page.with("instances", instances);
+        SortedMap<String, ConfigEntry> reports = scan(folder.reports(), JsonSize::heapBytes);
+        for (Map.Entry<String, ConfigEntry> each : Iterables.limit(reports.entrySet(), MAX_ROWS)) {
+            Bytes id = Bytes.fromUtf8(each.getKey().substring(folder.reports().length()));
+            ConfigReport.parse(each.getValue().value())
+                    .ifPresent(report -> instances.add(new JsonBuilder()
+                            .with("id", PageRequest.shorten(id))
+                            .with("instance", report.instance())
+                            .with("version", state.versionOf(report.state()))
+                            .with("state", report.summary())
+                            .with("details", report.details())));
+        }
+        return instances;
     }
 
     private List<String> excerpt(List<String> keys) {
@@ -203,16 +206,13 @@ final class ConfigPage {
                     JsonBuilder change = new JsonBuilder().with("key", request.excerpt(Bytes.fromUtf8(key)));
                     return request.isFull()
                             ? change
-                            : change.with(
-                                            "before",
-                                            request.counted(before.getOrDefault(key, Bytes.EMPTY)
-                                                    .toUtf8()))
-                                    .with(
-                                            "after",
-                                            request.counted(after.getOrDefault(key, Bytes.EMPTY)
-                                                    .toUtf8()));
+                            : change.with("before", textOf(before, key)).with("after", textOf(after, key));
                 })
                 .toList();
+    }
+
+    private String textOf(Map<String, Bytes> files, String key) {
+        return request.counted(files.getOrDefault(key, Bytes.EMPTY).toUtf8());
     }
 
     /**
@@ -268,18 +268,14 @@ final class ConfigPage {
                         ConfigMarker.newToken()));
         List<TxnRequest> transactions = Stream.concat(plan.preparations().stream(), Stream.of(plan.commit()))
                 .toList();
-        if (plan.isStaged()
-                || transactions.stream()
-                                .mapToLong(TxnRequest::getSerializedSize)
-                                .sum()
-                        > MAX_PLAN_BYTES) {
+        long bytes =
+                transactions.stream().mapToLong(TxnRequest::getSerializedSize).sum();
+        if (plan.isStaged() || bytes > MAX_PLAN_BYTES) {
             throw tooLarge();
         }
         return new JsonBuilder()
                 .with("changes", changes(state.files(), target))
-                .with(
-                        "transactions",
-                        transactions.stream().map(ConfigPage::toJson).toList());
+                .with("transactions", Lists.transform(transactions, ConfigPage::toJson));
     }
 
     private static JsonElement toJson(TxnRequest transaction) {

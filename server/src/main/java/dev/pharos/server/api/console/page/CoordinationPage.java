@@ -69,7 +69,7 @@ final class CoordinationPage {
         this.request = request;
         this.keys = request.keys();
         this.filter = request.text("filter");
-        this.leases = request.sources().member().applied().leases().unsortedIds();
+        this.leases = request.member().applied().leases().unsortedIds();
         Arrays.sort(leases);
     }
 
@@ -80,12 +80,8 @@ final class CoordinationPage {
         List<JsonBuilder> queues = page.describeAll(page.queues, page::describeQueue);
         List<JsonBuilder> topics = page.describeAll(page.topics, page::describeTopic);
         List<JsonBuilder> locks = page.describeAll(page.lockNames(stop), page::describeLock);
-        if (!request.isPast()) {
-            request.sources()
-                    .leases()
-                    .addTo(Stream.concat(page.holders.stream(), page.waiters.stream())
-                            .toList());
-        }
+        request.addExpiries(
+                Stream.concat(page.holders.stream(), page.waiters.stream()).toList());
         return new JsonBuilder()
                 .with("locks", locks)
                 .with("queues", queues)
@@ -273,11 +269,8 @@ final class CoordinationPage {
         }
         List<Contender> claims = inOrder(name + "/claims");
         Set<String> waiting = namesIn(name + "/queue");
-        return describe(
-                        "semaphore",
-                        claims,
-                        index -> !waiting.contains(claims.get(index).name()),
-                        Set.of())
+        IntPredicate isHolder = index -> !waiting.contains(claims.get(index).name());
+        return describe("semaphore", claims, isHolder, Set.of())
                 .with(
                         "permits",
                         keys.get(Bytes.fromUtf8(name + "/limit")).map(limit -> request.excerpt(limit.value())));

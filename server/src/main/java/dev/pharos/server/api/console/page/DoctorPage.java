@@ -1,6 +1,7 @@
 package dev.pharos.server.api.console.page;
 
 import com.google.gson.Gson;
+import com.google.gson.JsonElement;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.diagnostics.CauseAnalysis;
@@ -14,9 +15,9 @@ import dev.pharos.server.observation.usage.TrafficMeter.Window;
 import dev.pharos.server.observation.usage.UsageTable;
 import dev.pharos.server.observation.usage.UsageTable.Dimension;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,7 @@ final class DoctorPage {
     private DoctorPage() {}
 
     static JsonBuilder render(PageRequest first) throws InterruptedException {
-        ClusterMonitor monitor = first.sources().cluster();
+        ClusterMonitor monitor = first.monitor();
         List<ClusterMember> silent = monitor.findSilentMembers();
         PageRequest request = first.renewed();
         List<ClusterProblem> problems = new ArrayList<>();
@@ -75,7 +76,7 @@ final class DoctorPage {
 
     /** Returns the memory plan of the member that answers, with its current use. */
     private static List<JsonBuilder> describeMemory(PageRequest request, ClusterSnapshot cluster) {
-        String member = cluster.nameOf(request.sources().member().memberId());
+        String member = cluster.nameOf(request.member().memberId());
         return request.sources().heap().parts().stream()
                 .map(part -> new JsonBuilder()
                         .with("process", member)
@@ -101,20 +102,15 @@ final class DoctorPage {
         if (!request.viewer().isRoot()) {
             return TopPage.needsRoot();
         }
-        ClusterSnapshot cluster = request.sources().cluster().current();
-        Map<String, Object> reports = new TreeMap<>();
-        request.sources()
-                .cluster()
-                .statuses()
-                .forEach((id, status) -> reports.put(
-                        cluster.nameOf(id),
-                        status.report()
-                                .map(new Gson()::toJsonTree)
-                                .map(Object.class::cast)
-                                .orElse(status.version())));
+        ClusterSnapshot cluster = request.monitor().current();
+        Map<String, JsonElement> reports = new TreeMap<>();
+        request.monitor().statuses().forEach((id, status) -> {
+            Optional<JsonElement> report = status.report().map(new Gson()::toJsonTree);
+            reports.put(cluster.nameOf(id), report.orElse(JsonBuilder.toJson(status.version())));
+        });
         UsageTable usage = TopPage.sumOfMembers(request, Window.HOUR).table();
         return new JsonBuilder()
-                .with("member", cluster.nameOf(request.sources().member().memberId()))
+                .with("member", cluster.nameOf(request.member().memberId()))
                 .with("reports", reports)
                 .with("users", TopPage.describe(usage.rows(Dimension.USER), Optional.empty()))
                 .with(
@@ -126,13 +122,13 @@ final class DoctorPage {
 
     private static String describeThreads() {
         StringBuilder text = new StringBuilder();
-        Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, 40))
-                .forEach(thread -> {
-                    text.append('"').append(thread.getThreadName()).append("\" ");
-                    text.append(thread.getThreadState()).append('\n');
-                    Arrays.stream(thread.getStackTrace())
-                            .forEach(frame -> text.append("\tat ").append(frame).append('\n'));
-                });
+        for (ThreadInfo thread : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, 40)) {
+            text.append('"').append(thread.getThreadName()).append("\" ");
+            text.append(thread.getThreadState()).append('\n');
+            for (StackTraceElement frame : thread.getStackTrace()) {
+                text.append("\tat ").append(frame).append('\n');
+            }
+        }
         return text.toString();
     }
 }

@@ -2,6 +2,7 @@ package dev.pharos.server.api.console.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Lists;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.stream.JsonReader;
@@ -83,11 +84,7 @@ final class HaproxyPage {
                 .with("proxies", proxies.stream().map(page::describe).toList())
                 .with("stopped", page.stopped)
                 .with("selected", selected.map(Proxy::name))
-                .with(
-                        "generations",
-                        selected.map(proxy -> proxy.generations().stream()
-                                .map(HaproxyPage::describe)
-                                .toList()))
+                .with("generations", selected.map(proxy -> Lists.transform(proxy.generations(), HaproxyPage::describe)))
                 .with("generation", selected.flatMap(page::describeSelectedGeneration));
     }
 
@@ -96,13 +93,12 @@ final class HaproxyPage {
         HaproxyPage page = new HaproxyPage(request);
         List<ClusterProblem> problems = page.proxies().stream()
                 .filter(proxy -> !proxy.problem().isEmpty() || proxy.pinned().isPresent())
-                .map(proxy -> new ClusterProblem(
+                .map(proxy -> ClusterProblem.warning(
                         proxy.problem().isEmpty() ? ProblemKind.PROXY_PINNED : ProblemKind.PROXY_FAILING,
-                        false,
                         Map.of("proxy", proxy.name())))
                 .collect(Collectors.toCollection(ArrayList::new));
         page.stopped.forEach(
-                name -> problems.add(new ClusterProblem(ProblemKind.PROXY_STOPPED, false, Map.of("proxy", name))));
+                name -> problems.add(ClusterProblem.warning(ProblemKind.PROXY_STOPPED, Map.of("proxy", name))));
         return problems;
     }
 

@@ -87,16 +87,15 @@ final class KeysPage {
         Optional<Event> version = history.stream()
                 .filter(change -> wanted.equals(OptionalLong.of(change.revision())))
                 .findFirst();
+        boolean hasOlder =
+                !history.isEmpty() && history.get(history.size() - 1).previous().isPresent();
         return new JsonBuilder()
                 .with("key", request.show(key))
                 .with("isReadable", request.viewer().may(Access.READ, KeyRange.single(key)))
                 .with("isWritable", request.viewer().mayWrite(key))
                 .with("current", keys.get(key).map(this::describe))
                 .with("history", history.stream().map(this::summarize).toList())
-                .with(
-                        "hasOlderHistory",
-                        !history.isEmpty()
-                                && history.get(history.size() - 1).previous().isPresent())
+                .with("hasOlderHistory", hasOlder)
                 .with(
                         "version",
                         version.map(change -> summarize(change)

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.console.page;
 
+import com.google.common.collect.Lists;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
@@ -55,7 +56,7 @@ final class LeasesPage {
     private LeasesPage(PageRequest request) {
         this.request = request;
         this.keys = request.keys();
-        this.store = request.sources().member().applied().leases();
+        this.store = request.member().applied().leases();
         this.selected = id(request, "lease");
     }
 
@@ -83,21 +84,13 @@ final class LeasesPage {
                 .limit(MAX_LEASES)
                 .map(lease -> Map.entry(lease.getKey(), page.describe(lease.getKey(), lease.getValue())))
                 .toList();
-        if (!request.isPast()) {
-            request.sources().leases().addTo(shown);
-        }
+        request.addExpiries(shown);
+        Optional<Long> next = page.leases.keySet().stream().skip(MAX_LEASES).findFirst();
+        boolean showsCount = request.viewer().isRoot() && !request.isPast();
         return new JsonBuilder()
-                .with("leases", shown.stream().map(Map.Entry::getValue).toList())
-                .with(
-                        "next",
-                        page.leases.keySet().stream()
-                                .skip(MAX_LEASES)
-                                .findFirst()
-                                .map(LeaseExpiries::text))
-                .with(
-                        "count",
-                        Optional.of(page.store.size())
-                                .filter(all -> request.viewer().isRoot() && !request.isPast()))
+                .with("leases", Lists.transform(shown, Map.Entry::getValue))
+                .with("next", next.map(LeaseExpiries::text))
+                .with("count", Optional.of(page.store.size()).filter(all -> showsCount))
                 .with("isIncomplete", page.isIncomplete);
     }
 
@@ -142,14 +135,10 @@ final class LeasesPage {
     }
 
     private JsonBuilder describe(long id, LeaseKeys lease) {
+        boolean showsTtl = !request.isPast() || request.viewer().isRoot();
         return new JsonBuilder()
                 .with("id", LeaseExpiries.text(id))
-                .with(
-                        "ttl",
-                        store.find(id)
-                                .map(StoredLease::ttlSeconds)
-                                .filter(ttl ->
-                                        !request.isPast() || request.viewer().isRoot()))
+                .with("ttl", store.find(id).map(StoredLease::ttlSeconds).filter(ttl -> showsTtl))
                 .with("keyCount", lease.count)
                 .with(
                         "keys",

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.console.page;
 
+import com.google.common.collect.Lists;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.kvstore.cluster.ClusterMember;
@@ -43,25 +44,15 @@ final class OverviewPage {
     /** The browser translates the texts of problems before it fills in their details. */
     static JsonBuilder render(PageRequest request) throws InterruptedException {
         List<ClusterProblem> problems = new ArrayList<>();
-        return render(request, problems)
-                .with(
-                        "problems",
-                        problems.stream()
-                                .map(problem -> new JsonBuilder()
-                                        .with("code", problem.kind().code())
-                                        .with("isCritical", problem.isCritical())
-                                        .with("title", problem.kind().title())
-                                        .with("step", problem.kind().step())
-                                        .with("command", problem.command())
-                                        .with("details", problem.details()))
-                                .toList());
+        JsonBuilder json = render(request, problems);
+        return json.with("problems", Lists.transform(problems, OverviewPage::describe));
     }
 
     /** Renders all but the problems, which it adds to a list. */
     static JsonBuilder render(PageRequest request, List<ClusterProblem> problems) throws InterruptedException {
         // Reports are about the present only.
         Map<Long, MemberStatus> statuses =
-                request.isPast() ? Map.of() : request.sources().cluster().statuses();
+                request.isPast() ? Map.of() : request.monitor().statuses();
         OverviewPage page = new OverviewPage(request, problems);
         request.cluster().ifPresent(cluster -> page.addCluster(cluster, statuses));
         page.addServices();
@@ -69,12 +60,10 @@ final class OverviewPage {
         page.problems.addAll(HaproxyPage.problems(request));
         page.problems.addAll(page.sites.linkProblems());
         page.problems.sort(Comparator.comparing(problem -> !problem.isCritical()));
+        long oldestRevision = Math.max(2, request.member().store().compactRevision());
         return page.json
                 .with("keys", request.keys().count(KeyRange.all()))
-                .with(
-                        "oldestTime",
-                        request.timeOf(
-                                Math.max(2, request.sources().member().store().compactRevision())))
+                .with("oldestTime", request.timeOf(oldestRevision))
                 .with("events", page.events());
     }
 
@@ -94,9 +83,7 @@ final class OverviewPage {
                     .with("storage", report.map(current -> describe(current.storage())))
                     .with(
                             "certificates",
-                            report.map(current -> current.certificates().stream()
-                                    .map(OverviewPage::describe)
-                                    .toList())));
+                            report.map(current -> Lists.transform(current.certificates(), OverviewPage::describe))));
         }
         json.with("members", members).with("toleratedFailures", cluster.toleratedFailures());
     }
@@ -109,7 +96,7 @@ final class OverviewPage {
                 .with("clientUrls", member.clientUrls())
                 .with("role", member.id() == cluster.leader() ? "leader" : follower)
                 .with("isReachable", !cluster.unreachable().contains(member.id()))
-                .with("isSelf", member.id() == request.sources().member().memberId());
+                .with("isSelf", member.id() == request.member().memberId());
     }
 
     private static JsonBuilder describe(MemberReport.Storage storage) {
@@ -125,6 +112,16 @@ final class OverviewPage {
                 .with("use", certificate.use())
                 .with("subject", certificate.subject())
                 .with("expires", certificate.expiresMillis());
+    }
+
+    private static JsonBuilder describe(ClusterProblem problem) {
+        return new JsonBuilder()
+                .with("code", problem.kind().code())
+                .with("isCritical", problem.isCritical())
+                .with("title", problem.kind().title())
+                .with("step", problem.kind().step())
+                .with("command", problem.command())
+                .with("details", problem.details());
     }
 
     /** The times of the samples are converted to this member's clock, in seconds. */

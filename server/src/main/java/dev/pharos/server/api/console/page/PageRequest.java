@@ -1,7 +1,10 @@
 package dev.pharos.server.api.console.page;
 
 import dev.pharos.kvstore.mvcc.ReadView;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.console.page.PageRenderer.PageException;
+import dev.pharos.server.diagnostics.ClusterMonitor;
 import dev.pharos.server.diagnostics.ClusterSnapshot;
 import dev.pharos.server.diagnostics.KeyText;
 import dev.pharos.wire.internal.FairBudget.Account;
@@ -116,6 +119,14 @@ final class PageRequest {
         return sources;
     }
 
+    MemberContext member() {
+        return sources.member();
+    }
+
+    ClusterMonitor monitor() {
+        return sources.cluster();
+    }
+
     Viewer viewer() {
         return viewer;
     }
@@ -143,6 +154,13 @@ final class PageRequest {
     /** Returns whether a revision is known to be at most this much older than the page's moment. */
     boolean isRecent(long revision, Duration age) {
         return timeOf(revision).orElse(Long.MIN_VALUE) >= moment().orElse(Long.MAX_VALUE) - age.toMillis();
+    }
+
+    /** Adds to the JSON of each lease when it expires, which is only known for the present. */
+    void addExpiries(List<Map.Entry<Long, JsonBuilder>> leasesWithJson) throws InterruptedException {
+        if (!isPast) {
+            sources.leases().addTo(leasesWithJson);
+        }
     }
 
     /** Returns the changes of the cluster up to the page's moment, oldest first; none before this member started. */

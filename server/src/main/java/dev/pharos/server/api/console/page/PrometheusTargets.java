@@ -1,5 +1,6 @@
 package dev.pharos.server.api.console.page;
 
+import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.runtime.text.JsonBuilder;
@@ -56,31 +57,26 @@ final class PrometheusTargets {
         Stream<String> portNames = wantedPort.isEmpty()
                 ? Stream.concat(Stream.of("metrics", "http"), own.ports().keySet().stream())
                 : Stream.of(wantedPort);
-        return portNames
-                .filter(own.ports()::containsKey)
-                .findFirst()
-                .map(port -> new JsonBuilder()
-                        .with(
-                                "targets",
-                                List.of(RegistryReader.address(
-                                        own.host(), own.ports().getOrDefault(port, 0))))
-                        .with("labels", labels(instance, own).with(LABEL + "port_name", port)));
+        return portNames.filter(own.ports()::containsKey).findFirst().map(port -> {
+            String address = RegistryReader.address(own.host(), own.ports().getOrDefault(port, 0));
+            return JsonBuilder.object("targets", List.of(address))
+                    .with("labels", labels(instance, own).with(LABEL + "port_name", port));
+        });
     }
 
     private static JsonBuilder labels(Instance instance, ServiceInstance own) {
+        InstanceAttributes attributes = own.attributes();
         JsonBuilder labels = new JsonBuilder()
                 .with(LABEL + "service", instance.service())
                 .with(LABEL + "instance", instance.id())
                 .with(LABEL + "status", instance.status())
                 .with(LABEL + "weight", Integer.toString(instance.weight()))
-                .with(LABEL + "zone", own.attributes().zone())
-                .with(LABEL + "version", own.attributes().version())
+                .with(LABEL + "zone", attributes.zone())
+                .with(LABEL + "version", attributes.version())
                 .with(
                         LABEL + "tags",
-                        own.attributes().tags().isEmpty()
-                                ? ""
-                                : "," + String.join(",", own.attributes().tags()) + ",");
-        own.attributes()
+                        attributes.tags().isEmpty() ? "" : "," + String.join(",", attributes.tags()) + ",");
+        attributes
                 .metadata()
                 .forEach((name, value) -> labels.with(
                         LABEL + "metadata_" + INVALID_IN_LABEL.matcher(name).replaceAll("_"), value));

@@ -96,18 +96,12 @@ final class ServicesPage {
     static JsonBuilder render(PageRequest request) throws InterruptedException {
         ServicesPage page = new ServicesPage(request);
         page.registry.forEachInstance(page.service, page::add);
-        JsonBuilder json = new JsonBuilder()
-                .with(
-                        "services",
-                        page.summaries.entrySet().stream()
-                                .map(each -> each.getValue().toJson(each.getKey()))
-                                .toList())
-                .with("events", page.events());
+        List<JsonBuilder> services = new ArrayList<>();
+        page.summaries.forEach((name, summary) -> services.add(summary.toJson(name)));
+        JsonBuilder json = JsonBuilder.object("services", services).with("events", page.events());
         if (!page.service.isEmpty()) {
             List<JsonBuilder> waiting = page.overridesWithoutInstance();
-            if (!request.isPast()) {
-                request.sources().leases().addTo(page.overrideLeases);
-            }
+            request.addExpiries(page.overrideLeases);
             json.with("instances", page.instances)
                     .with("overridesWithoutInstance", waiting)
                     .with("settings", page.registry.settingsOf(page.service));
@@ -240,16 +234,13 @@ final class ServicesPage {
         Optional<Deletion> deletion = change.isCreate()
                 ? Optional.empty()
                 : request.sources().deletions().find(change.revision());
+        String cause = change.isCreate() ? "registered" : causeOfDeparture(change, name, deletion.map(Deletion::cause));
         return new JsonBuilder()
                 .with("service", request.counted(name.service()))
                 .with("id", request.counted(name.id()))
                 .with("revision", change.revision())
                 .with("time", request.timeOf(change.revision()))
-                .with(
-                        "cause",
-                        change.isCreate()
-                                ? "registered"
-                                : causeOfDeparture(change, name, deletion.map(Deletion::cause)))
+                .with("cause", cause)
                 .with("user", deletion.map(Deletion::user).filter(user -> !user.isEmpty()));
     }
 

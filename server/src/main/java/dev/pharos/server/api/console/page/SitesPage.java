@@ -1,5 +1,6 @@
 package dev.pharos.server.api.console.page;
 
+import com.google.common.collect.Lists;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.SiteKeys;
@@ -96,8 +97,8 @@ final class SitesPage {
                 .allMatch(prefix -> request.viewer().may(Access.READ, KeyRange.prefix(Bytes.fromUtf8(prefix))));
     }
 
-    private Optional<ClusterProblem> judge(String service, List<SiteShare> shares, boolean belongsHere) {
-        SiteShare here = shares.stream()
+    private Optional<ClusterProblem> judge(String service, List<SiteShare> shares, boolean isLocalService) {
+        SiteShare ownSite = shares.stream()
                 .filter(share -> share.site().equals(SiteShare.LOCAL))
                 .findFirst()
                 .orElseThrow();
@@ -105,19 +106,19 @@ final class SitesPage {
                 .filter(share -> share.share() > 0)
                 .map(SiteShare::site)
                 .collect(Collectors.joining(", "));
-        if (here.share() > 0) {
-            return Optional.of(here)
+        if (ownSite.share() > 0) {
+            return Optional.of(ownSite)
                     .filter(SiteShare::isDrained)
                     .map(drained -> ClusterProblem.warning(
                             ProblemKind.DRAINED_SITE_SERVES, Map.of("service", request.counted(service))));
         }
         if (serving.isEmpty()) {
-            return belongsHere || belongsElsewhere(service)
+            return isLocalService || belongsElsewhere(service)
                     ? Optional.of(new ClusterProblem(
                             ProblemKind.SERVICE_IN_NO_SITE, true, Map.of("service", request.counted(service))))
                     : Optional.empty();
         }
-        return belongsHere && here.available() == 0 && !here.isDrained()
+        return isLocalService && ownSite.available() == 0 && !ownSite.isDrained()
                 ? Optional.of(ClusterProblem.warning(
                         ProblemKind.SERVICE_IN_OTHER_SITE,
                         Map.of("service", request.counted(service), "sites", serving)))
@@ -150,11 +151,7 @@ final class SitesPage {
             return services.size() < MAX_SERVICES;
         });
         return new JsonBuilder()
-                .with(
-                        "links",
-                        sites.links().stream()
-                                .map(link -> DiscoveryJsonCodec.toJson(link, moment()))
-                                .toList())
+                .with("links", Lists.transform(sites.links(), link -> DiscoveryJsonCodec.toJson(link, moment())))
                 .with("services", services)
                 .with("isIncomplete", stop.isPresent() || request.keys().isOutOfTime());
     }
@@ -165,10 +162,6 @@ final class SitesPage {
                 .map(policy -> new JsonBuilder()
                         .with("name", request.counted(service))
                         .with("isExported", policy.isExported())
-                        .with(
-                                "sites",
-                                sites.sharesOf(service).stream()
-                                        .map(DiscoveryJsonCodec::toJson)
-                                        .toList()));
+                        .with("sites", Lists.transform(sites.sharesOf(service), DiscoveryJsonCodec::toJson)));
     }
 }

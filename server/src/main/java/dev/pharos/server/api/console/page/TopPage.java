@@ -1,8 +1,10 @@
 package dev.pharos.server.api.console.page;
 
+import com.google.common.collect.Lists;
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseCount;
 import dev.pharos.kvstore.quota.TenantQuotas.Standing;
 import dev.pharos.runtime.text.JsonBuilder;
@@ -40,15 +42,11 @@ final class TopPage {
         Window window =
                 choose(request, "window", Window.values(), Window::label).orElse(Window.MINUTE);
         Optional<Measure> sort = choose(request, "sort", Measure.values(), Measure::label);
-        ClusterSnapshot cluster = request.sources().cluster().current();
+        ClusterSnapshot cluster = request.monitor().current();
         ClusterUsage.Sum sum = request.sources().usage().withStore(sumOfMembers(request, window));
         return renderQuotas(request)
                 .with("window", window.label())
-                .with(
-                        "missingMembers",
-                        sum.missing().stream()
-                                .map(member -> cluster.nameOf(member.id()))
-                                .toList())
+                .with("missingMembers", Lists.transform(sum.missing(), member -> cluster.nameOf(member.id())))
                 .with("isCounting", sum.isCounting())
                 .with("users", describe(sum.table().rows(Dimension.USER), sort))
                 .with("addresses", describe(sum.table().rows(Dimension.ADDRESS), sort))
@@ -62,9 +60,7 @@ final class TopPage {
     }
 
     static ClusterUsage.Sum sumOfMembers(PageRequest request, Window window) {
-        return request.sources()
-                .usage()
-                .sumOfMembers(window, request.sources().cluster().current());
+        return request.sources().usage().sumOfMembers(window, request.monitor().current());
     }
 
     private static <T> Optional<T> choose(PageRequest request, String name, T[] values, Function<T, String> label) {
@@ -103,27 +99,21 @@ final class TopPage {
         if (!request.viewer().isRoot()) {
             return needsRoot();
         }
-        AuthState auth = request.sources().member().auth();
+        AuthState auth = request.member().auth();
         Tenant owner = request.text("user").isEmpty()
                 ? new Tenant(Tenant.Kind.ADDRESS, request.text("address"))
                 : new Tenant(Tenant.Kind.USER, request.text("user"));
+        LeaseStore leases = request.member().applied().leases();
+        long unused = leases.countsByOwner().stream()
+                .filter(count -> count.owner().equals(owner))
+                .mapToLong(LeaseCount::withoutKeys)
+                .sum();
         return new JsonBuilder()
-                .with(
-                        "unusedLeaseCount",
-                        request.sources().member().applied().leases().countsByOwner().stream()
-                                .filter(count -> count.owner().equals(owner))
-                                .mapToLong(LeaseCount::withoutKeys)
-                                .sum())
-                .with(
-                        "unusedLeases",
-                        request.sources().member().applied().leases().withoutKeysOf(owner, MAX_LEASES).stream()
-                                .map(Long::toHexString)
-                                .toList())
+                .with("unusedLeaseCount", unused)
+                .with("unusedLeases", Lists.transform(leases.withoutKeysOf(owner, MAX_LEASES), Long::toHexString))
                 .with(
                         "quotas",
-                        request.sources().usage().quotas().stream()
-                                .map(standing -> describe(standing, auth))
-                                .toList());
+                        Lists.transform(request.sources().usage().quotas(), standing -> describe(standing, auth)));
     }
 
     private static JsonBuilder describe(Standing standing, AuthState auth) {

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.console.page;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.backup.UndoPlan;
 import dev.pharos.kvstore.backup.UndoPlan.Step;
@@ -51,25 +52,16 @@ final class UndoPage {
 
     /** Returns the times of the revisions after one. Each period has its last revision and, if it is known, its end. */
     static JsonBuilder renderTimes(PageRequest request) {
-        List<RevisionTime> periods = request.sources()
-                .cluster()
+        List<RevisionTime> periods = request.monitor()
                 .timeline()
                 .between(request.number("after").orElse(0), request.keys().revision(), System.currentTimeMillis());
-        return new JsonBuilder()
-                .with(
-                        "periods",
-                        periods.stream()
-                                .limit(MAX_PERIODS)
-                                .map(period -> {
-                                    request.hold(PERIOD_BYTES);
-                                    return new JsonBuilder()
-                                            .with("revision", period.getRevision())
-                                            .with(
-                                                    "time",
-                                                    Optional.of(period.getMillis())
-                                                            .filter(end -> period.getAwaySinceMillis() == 0));
-                                })
-                                .toList());
+        List<JsonBuilder> shown = new ArrayList<>();
+        for (RevisionTime period : Iterables.limit(periods, MAX_PERIODS)) {
+            request.hold(PERIOD_BYTES);
+            JsonBuilder json = JsonBuilder.object("revision", period.getRevision());
+            shown.add(period.getAwaySinceMillis() == 0 ? json.with("time", period.getMillis()) : json);
+        }
+        return JsonBuilder.object("periods", shown);
     }
 
     /** Returns nothing if there is too much to read, or the time is up. */
@@ -117,15 +109,14 @@ final class UndoPage {
     }
 
     private static JsonBuilder describe(Step step, PageRequest request) {
-        return new JsonBuilder()
+        JsonBuilder json = new JsonBuilder()
                 .with("key", request.show(Bytes.fromByteString(step.key())))
                 .with("action", step.action().name())
-                .with("modRevision", step.now().getModRevision())
-                .with(
-                        "value",
-                        Optional.of(step.before().getValue())
-                                .filter(value -> step.action().writes())
-                                .map(value ->
-                                        request.counted(Base64.getEncoder().encodeToString(value.toByteArray()))));
+                .with("modRevision", step.now().getModRevision());
+        if (step.action().writes()) {
+            byte[] value = step.before().getValue().toByteArray();
+            json.with("value", request.counted(Base64.getEncoder().encodeToString(value)));
+        }
+        return json;
     }
 }

@@ -5,12 +5,12 @@ import dev.pharos.raft.codec.MalformedRecordException;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Envelope;
+import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Append;
-import dev.pharos.server.cluster.peer.connection.AppendStreamEncoder.AppendFrameType;
-import dev.pharos.server.cluster.peer.connection.FrameDecoder.DecodedMessageListener;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Decodes the frames of a {@code msgapp} stream. Owned by the event loop of the stream. */
 final class AppendStreamDecoder implements FrameDecoder {
@@ -31,7 +31,7 @@ final class AppendStreamDecoder implements FrameDecoder {
     private final long from;
     private final long to;
     private final int maxBytes;
-    private final DecodedMessageListener listener;
+    private final Consumer<RaftMessage> listener;
     private final FrameBuffer buffer = new FrameBuffer();
     private FrameField field = FrameField.TYPE;
 
@@ -42,7 +42,7 @@ final class AppendStreamDecoder implements FrameDecoder {
     private long remainingEntries;
     private long frameBytes;
 
-    AppendStreamDecoder(long from, long to, int maxBytes, DecodedMessageListener listener) {
+    AppendStreamDecoder(long from, long to, int maxBytes, Consumer<RaftMessage> listener) {
         this.from = from;
         this.to = to;
         this.maxBytes = maxBytes;
@@ -70,16 +70,11 @@ final class AppendStreamDecoder implements FrameDecoder {
         buffer.expect(bytes);
     }
 
-    private void expectLong(FrameField nextField) {
-        field = nextField;
-        buffer.expectLong();
-    }
-
     private void readType(int type) {
         switch (type) {
-            case AppendFrameType.HEARTBEAT -> expect(FrameField.TYPE, 1);
-            case AppendFrameType.ENTRIES -> expectLong(FrameField.COUNT);
-            case AppendFrameType.MESSAGE -> expectLong(FrameField.MESSAGE_LENGTH);
+            case AppendStreamEncoder.HEARTBEAT_FRAME -> expect(FrameField.TYPE, 1);
+            case AppendStreamEncoder.ENTRIES_FRAME -> expect(FrameField.COUNT, Long.BYTES);
+            case AppendStreamEncoder.MESSAGE_FRAME -> expect(FrameField.MESSAGE_LENGTH, Long.BYTES);
             default -> throw new MalformedRecordException("unknown frame type " + type + " on a msgapp stream");
         }
     }
@@ -87,7 +82,7 @@ final class AppendStreamDecoder implements FrameDecoder {
     private void readMessage() {
         MessageStreamDecoder.deliver(buffer.reader(), message -> {
             lastEntry = AppendStreamEncoder.lastEntryOf(message);
-            listener.onMessage(message);
+            listener.accept(message);
         });
         expect(FrameField.TYPE, 1);
     }
@@ -103,7 +98,7 @@ final class AppendStreamDecoder implements FrameDecoder {
     }
 
     private void nextEntry() {
-        expectLong(remainingEntries == 0 ? FrameField.COMMIT : FrameField.ENTRY_LENGTH);
+        expect(remainingEntries == 0 ? FrameField.COMMIT : FrameField.ENTRY_LENGTH, Long.BYTES);
     }
 
     private int entryLength() {
@@ -124,7 +119,7 @@ final class AppendStreamDecoder implements FrameDecoder {
     private void finishEntries(long commit) {
         EntryId previous = lastEntry;
         lastEntry = new EntryId(lastEntry.term(), lastEntry.index() + entries.size());
-        listener.onMessage(new Append(new Envelope(from, to, previous.term()), previous, List.copyOf(entries), commit));
+        listener.accept(new Append(new Envelope(from, to, previous.term()), previous, List.copyOf(entries), commit));
         entries = List.of();
         frameBytes = 0;
         expect(FrameField.TYPE, 1);

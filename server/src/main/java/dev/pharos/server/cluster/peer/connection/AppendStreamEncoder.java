@@ -11,6 +11,11 @@ import java.util.List;
 
 /** Encodes the frames of a {@code msgapp} stream. Owned by the event loop of the stream. */
 final class AppendStreamEncoder implements FrameEncoder {
+    // The first byte of a frame.
+    static final int HEARTBEAT_FRAME = 0;
+    static final int ENTRIES_FRAME = 1;
+    static final int MESSAGE_FRAME = 2;
+
     private static final int MAX_RETAINED_BYTES = 64 * 1024;
 
     private final ProtoWriter scratch = new ProtoWriter();
@@ -26,7 +31,7 @@ final class AppendStreamEncoder implements FrameEncoder {
             lastEntry = new EntryId(
                     lastEntry.term(), lastEntry.index() + append.entries().size());
         } else {
-            out.writeByte(AppendFrameType.MESSAGE);
+            out.writeByte(MESSAGE_FRAME);
             messageEncoder.writeMessage(message, out);
             lastEntry = lastEntryOf(message);
         }
@@ -38,7 +43,7 @@ final class AppendStreamEncoder implements FrameEncoder {
     }
 
     private void writeEntries(Append append, ByteBuf out) {
-        out.writeByte(AppendFrameType.ENTRIES);
+        out.writeByte(ENTRIES_FRAME);
         out.writeLong(append.entries().size());
         for (Entry entry : append.entries()) {
             scratch.clear(MAX_RETAINED_BYTES);
@@ -51,7 +56,7 @@ final class AppendStreamEncoder implements FrameEncoder {
 
     @Override
     public void writeKeepAlive(ByteBuf out) {
-        out.writeByte(AppendFrameType.HEARTBEAT);
+        out.writeByte(HEARTBEAT_FRAME);
     }
 
     /** The last entry after a whole message, for both the encoder and the decoder. */
@@ -64,14 +69,5 @@ final class AppendStreamEncoder implements FrameEncoder {
                 ? append.previous().index()
                 : entries.get(entries.size() - 1).index();
         return new EntryId(append.term(), index);
-    }
-
-    /** The first byte of a frame on a {@code msgapp} stream. */
-    static final class AppendFrameType {
-        static final int HEARTBEAT = 0;
-        static final int ENTRIES = 1;
-        static final int MESSAGE = 2;
-
-        private AppendFrameType() {}
     }
 }

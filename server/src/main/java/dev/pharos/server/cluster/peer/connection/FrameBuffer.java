@@ -9,7 +9,6 @@ import java.util.Arrays;
 /** Collects the next field of a frame until it is complete. Owned by the decoder of the stream. */
 final class FrameBuffer {
     private static final int MAX_RETAINED_BYTES = 256 * 1024;
-    private static final int LONG_BYTES = 8;
 
     private byte[] bytes = new byte[64];
     private int expected;
@@ -25,7 +24,7 @@ final class FrameBuffer {
     }
 
     void expectLong() {
-        expect(LONG_BYTES);
+        expect(Long.BYTES);
     }
 
     /** Takes missing bytes from the input and returns whether the field is complete. */

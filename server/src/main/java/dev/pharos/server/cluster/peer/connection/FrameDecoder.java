@@ -1,6 +1,5 @@
 package dev.pharos.server.cluster.peer.connection;
 
-import dev.pharos.raft.model.RaftMessage;
 import io.netty.buffer.ByteBuf;
 
 /** Decodes the frames of one stream. Owned by its event loop. */
@@ -15,10 +14,4 @@ interface FrameDecoder {
 
     /** The memory that an incomplete frame takes. */
     long heldBytes();
-
-    /** Receives the Raft messages that a decoder reads. */
-    @FunctionalInterface
-    interface DecodedMessageListener {
-        void onMessage(RaftMessage message);
-    }
 }

@@ -3,17 +3,17 @@ package dev.pharos.server.cluster.peer.connection;
 import dev.pharos.raft.codec.MessageCodec;
 import dev.pharos.raft.codec.ProtoReader;
 import dev.pharos.raft.model.RaftMessage;
-import dev.pharos.server.cluster.peer.connection.FrameDecoder.DecodedMessageListener;
 import io.netty.buffer.ByteBuf;
+import java.util.function.Consumer;
 
 /** Decodes the frames of a {@code message} stream. Owned by the event loop of the stream. */
 final class MessageStreamDecoder implements FrameDecoder {
     private final long maxBytes;
-    private final DecodedMessageListener listener;
+    private final Consumer<RaftMessage> listener;
     private final FrameBuffer buffer = new FrameBuffer();
     private boolean inMessage;
 
-    MessageStreamDecoder(long maxBytes, DecodedMessageListener listener) {
+    MessageStreamDecoder(long maxBytes, Consumer<RaftMessage> listener) {
         this.maxBytes = maxBytes;
         this.listener = listener;
         buffer.expectLong();
@@ -37,8 +37,8 @@ final class MessageStreamDecoder implements FrameDecoder {
         return buffer.heldBytes();
     }
 
-    static void deliver(ProtoReader content, DecodedMessageListener listener) {
-        MessageCodec.read(content).filter(MessageStreamDecoder::isRaftMessage).ifPresent(listener::onMessage);
+    static void deliver(ProtoReader content, Consumer<RaftMessage> listener) {
+        MessageCodec.read(content).filter(MessageStreamDecoder::isRaftMessage).ifPresent(listener);
     }
 
     /** A keep-alive frame is a heartbeat without member IDs. */

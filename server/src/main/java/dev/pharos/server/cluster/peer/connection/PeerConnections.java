@@ -1,7 +1,9 @@
 package dev.pharos.server.cluster.peer.connection;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.pharos.raft.codec.MessageCodec;
@@ -39,12 +41,25 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** All connections to one other member. Thread-safe; nothing blocks. */
+/**
+ * All connections to one other member. In etcd's protocol, the receiver opens the streams: it sends a GET request, and
+ * reads messages from the endless response. Log entries have a stream of their own, so they don't delay heartbeats.
+ *
+ * <pre>
+ *   messages in   PeerStreamReader, one for each stream type  ---> DeferredInbox
+ *   messages out  PeerStreamWriter, one for each stream type, while the other member keeps the stream open
+ *                 RaftMessagePoster: one request for each message, while there is no stream
+ *   snapshots     SnapshotUploadStream, a connection for each snapshot
+ *   health        Prober; all other parts call markActive and markFailed
+ * </pre>
+ *
+ * <p>Each part belongs to one event loop, except the upload of a snapshot, which needs a thread that may block. This
+ * class is thread-safe; nothing blocks.
+ */
 public final class PeerConnections {
     private final PeerConnectionContext context;
     private final long member;
     private final PeerAddressRotation rotation = new PeerAddressRotation();
-    private final PeerStatus status;
     private final RaftMessagePoster poster;
     private final Prober prober;
     private final List<PeerStreamReader> streamReaders;
@@ -53,26 +68,25 @@ public final class PeerConnections {
     private volatile boolean closed;
     private volatile boolean lacksV2;
 
+    @GuardedBy("this")
+    private OptionalLong activeSince = OptionalLong.empty();
+
     private PeerConnections(PeerConnectionContext context, long member) {
         this.context = context;
         this.member = member;
-        this.status = new PeerStatus(member, context.listener(), context.inbox());
-        this.poster = new RaftMessagePoster(context, member, rotation, status);
-        this.prober = new Prober(context, member, rotation);
-        this.streamReaders = List.of(newReader(StreamType.APPEND), newReader(StreamType.MESSAGE));
+        this.poster = new RaftMessagePoster();
+        this.prober = new Prober();
+        this.streamReaders = List.of(
+                new PeerStreamReader(context, this, StreamType.APPEND),
+                new PeerStreamReader(context, this, StreamType.MESSAGE));
         for (StreamType type : StreamType.values()) {
             streamWriters.put(type, new AtomicReference<>());
         }
     }
 
-    private PeerStreamReader newReader(StreamType type) {
-        return new PeerStreamReader(context, member, type, rotation, status);
-    }
-
     /** Opens streams from a member, and accepts the streams that it opens. */
     public static PeerConnections open(PeerConnectionContext context, long member, List<PeerUrl> urls) {
-        PeerConnections connections = new PeerConnections(context, member);
-        connections.rotation.replace(urls);
+        PeerConnections connections = withoutStreams(context, member, urls);
         connections.streamReaders.forEach(PeerStreamReader::start);
         connections.prober.start();
         return connections;
@@ -104,8 +118,8 @@ public final class PeerConnections {
     }
 
     /** Since when the connections have been working, by {@code System.nanoTime}; empty if they aren't. */
-    public OptionalLong activeSince() {
-        return status.activeSince();
+    public synchronized OptionalLong activeSince() {
+        return activeSince;
     }
 
     /** Whether the member couldn't apply the writes of the v2 API when it last connected. */
@@ -117,12 +131,20 @@ public final class PeerConnections {
         lacksV2 = isLacking;
     }
 
-    public void markActive() {
-        status.markActive();
+    public synchronized void markActive() {
+        if (activeSince.isEmpty()) {
+            activeSince = OptionalLong.of(System.nanoTime());
+            context.listener().becameActive(member);
+        }
     }
 
-    public void markFailed(String reason) {
-        status.markFailed(reason);
+    /** Notifies the Raft node, so that it needn't wait for a timeout to notice that a leader has died. */
+    public synchronized void markFailed(String reason) {
+        if (activeSince.isPresent()) {
+            activeSince = OptionalLong.empty();
+            context.listener().becameInactive(member, reason);
+            context.inbox().unreachable(member);
+        }
     }
 
     /** Sends a message at most once; reports it to the Raft node if it is dropped. */
@@ -144,11 +166,7 @@ public final class PeerConnections {
     }
 
     private AtomicReference<@Nullable PeerStreamWriter> writerReference(StreamType type) {
-        AtomicReference<@Nullable PeerStreamWriter> reference = streamWriters.get(type);
-        if (reference == null) {
-            throw new IllegalStateException("no writer for streams of type " + type);
-        }
-        return reference;
+        return requireNonNull(streamWriters.get(type));
     }
 
     /**
@@ -164,7 +182,7 @@ public final class PeerConnections {
         if (closed) {
             stream.close(CloseMode.ABORT);
         } else {
-            status.markActive();
+            markActive();
         }
         return stream;
     }
@@ -200,10 +218,8 @@ public final class PeerConnections {
                 stream.close(mode);
             }
         }
-        status.markFailed("the connections are closed");
+        markFailed("the connections are closed");
     }
-
-    // Called by the stream writers.
 
     Duration writeTimeout() {
         return context.options().writeTimeout();
@@ -216,7 +232,7 @@ public final class PeerConnections {
     void writerClosed(StreamType type, PeerStreamWriter stream, String error) {
         writerReference(type).compareAndSet(stream, null);
         if (!error.isEmpty()) {
-            status.markFailed(error);
+            markFailed(error);
         }
     }
 
@@ -226,70 +242,43 @@ public final class PeerConnections {
         context.inbox().unreachable(member);
     }
 
-    /**
-     * Whether the connections to a member work. When they fail, the Raft node is notified, so that it needn't wait for
-     * a timeout to notice that a leader has died. Thread-safe.
-     */
-    static final class PeerStatus {
-        private final long member;
-        private final PeerListener listener;
-        private final DeferredInbox inbox;
-        private OptionalLong activeSince = OptionalLong.empty();
+    private FullHttpRequest newRequest(PeerUrl url, HttpMethod method, String path, ByteBuf body) {
+        FullHttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, method, path, body);
+        request.headers().set(HttpHeaderNames.HOST, url.authority()).set(HttpHeaderNames.CONNECTION, "close");
+        context.self().addHeaders(request.headers());
+        return request;
+    }
 
-        PeerStatus(long member, PeerListener listener, DeferredInbox inbox) {
-            this.member = member;
-            this.listener = listener;
-            this.inbox = inbox;
-        }
-
-        synchronized void markActive() {
-            if (activeSince.isEmpty()) {
-                activeSince = OptionalLong.of(System.nanoTime());
-                listener.becameActive(member);
+    /** Sends and releases a request that has a short response, on a connection of its own. */
+    private void sendRequest(PeerUrl url, EventLoop loop, FullHttpRequest request, Consumer<PeerResponse> callback) {
+        PeerResponseReader reader = new PeerResponseReader(callback) {
+            @Override
+            void connected(ChannelHandlerContext ctx) {
+                detach(ctx.writeAndFlush(request));
             }
-        }
-
-        synchronized void markFailed(String reason) {
-            if (activeSince.isPresent()) {
-                activeSince = OptionalLong.empty();
-                listener.becameInactive(member, reason);
-                inbox.unreachable(member);
-            }
-        }
-
-        synchronized OptionalLong activeSince() {
-            return activeSince;
-        }
+        };
+        context.dialer()
+                .connect(url, loop, context.options().readTimeout(), reader)
+                .addListener(connected -> {
+                    if (!connected.isSuccess()) {
+                        request.release();
+                        callback.accept(PeerResponse.failed(PeerResponse.reasonOf(connected.cause())));
+                    }
+                });
     }
 
     /**
      * Sends Raft messages in POST requests, each message at most once. Owned by an event loop; {@link #post} and
      * {@link #close} are thread-safe.
      */
-    private static final class RaftMessagePoster {
+    private final class RaftMessagePoster {
         private static final int MAX_OPEN_REQUESTS = 4;
         private static final int MAX_QUEUED = 64;
 
-        private final PeerConnectionContext context;
-        private final long member;
-        private final PeerAddressRotation addresses;
-        private final PeerStatus status;
-        private final EventLoop loop;
-        private final PeerHttpRequest requests;
+        private final EventLoop loop = context.dialer().nextLoop();
         private final AtomicInteger pending = new AtomicInteger();
         private final Queue<RaftMessage> queue = new ArrayDeque<>();
         private int openRequests;
-        private volatile boolean closed;
-
-        RaftMessagePoster(
-                PeerConnectionContext context, long member, PeerAddressRotation addresses, PeerStatus status) {
-            this.context = context;
-            this.member = member;
-            this.addresses = addresses;
-            this.status = status;
-            this.loop = context.dialer().nextLoop();
-            this.requests = new PeerHttpRequest(context, loop);
-        }
 
         /** Queues a message; returns false if the queue is full. */
         boolean post(RaftMessage message) {
@@ -312,16 +301,21 @@ public final class PeerConnections {
         }
 
         private void send(RaftMessage message) {
-            PeerUrl url = addresses.current().orElse(null);
+            PeerUrl url = currentUrl().orElse(null);
             if (url == null) {
                 onResponse(0, PeerResponse.failed("the member has no usable peer URL"));
                 return;
             }
             ProtoWriter content = new ProtoWriter();
             MessageCodec.write(message, content);
-            requests.post(url, Unpooled.wrappedBuffer(content.array(), 0, content.size()), response -> {
+            FullHttpRequest request = newRequest(
+                    url, HttpMethod.POST, "/raft", Unpooled.wrappedBuffer(content.array(), 0, content.size()));
+            request.headers()
+                    .set(HttpHeaderNames.CONTENT_TYPE, "application/protobuf")
+                    .set(HttpHeaderNames.CONTENT_LENGTH, content.size());
+            sendRequest(url, loop, request, response -> {
                 if (response.status() != 204) {
-                    addresses.markFailed(url);
+                    markUrlFailed(url);
                 }
                 onResponse(content.size(), response);
             });
@@ -334,22 +328,20 @@ public final class PeerConnections {
                 return;
             }
             if (response.status() == 204) {
-                status.markActive();
-                context.listener().sent(member, bytes);
+                markActive();
+                reportSent(bytes);
             } else {
-                status.markFailed(response.reason());
+                markFailed(response.reason());
                 if (response.hasResponse()) {
                     context.listener()
                             .rejected(member, response.status(), response.text().strip());
                 }
-                context.listener().sendFailed(member, response.reason());
-                context.inbox().unreachable(member);
+                reportDropped(response.reason());
             }
             sendNext();
         }
 
         void close() {
-            closed = true;
             loop.execute(queue::clear);
         }
     }
@@ -358,21 +350,9 @@ public final class PeerConnections {
      * Sends periodic probes to a member, to measure the round-trip time and the clock difference. Owned by an event
      * loop.
      */
-    private static final class Prober {
-        private final PeerConnectionContext context;
-        private final long member;
-        private final PeerAddressRotation addresses;
-        private final EventLoop loop;
-        private final PeerHttpRequest requests;
+    private final class Prober {
+        private final EventLoop loop = context.dialer().nextLoop();
         private @Nullable ScheduledFuture<?> schedule;
-
-        Prober(PeerConnectionContext context, long member, PeerAddressRotation addresses) {
-            this.context = context;
-            this.member = member;
-            this.addresses = addresses;
-            this.loop = context.dialer().nextLoop();
-            this.requests = new PeerHttpRequest(context, loop);
-        }
 
         void start() {
             long nanos = context.options().probeInterval().toNanos();
@@ -388,19 +368,18 @@ public final class PeerConnections {
         }
 
         private void probe() {
-            addresses
-                    .current()
-                    .ifPresent(url -> requests.probe(url, response -> {
-                        Instant now = Instant.now();
-                        if (response.status() == 200) {
-                            reportResult(response, now);
-                        } else {
-                            context.listener().probeFailed(member, response.reason());
-                        }
-                    }));
+            currentUrl().ifPresent(url -> {
+                FullHttpRequest request = newRequest(url, HttpMethod.GET, "/raft/probing", Unpooled.EMPTY_BUFFER);
+                sendRequest(url, loop, request, this::onResponse);
+            });
         }
 
-        private void reportResult(PeerResponse response, Instant now) {
+        private void onResponse(PeerResponse response) {
+            Instant now = Instant.now();
+            if (response.status() != 200) {
+                context.listener().probeFailed(member, response.reason());
+                return;
+            }
             try {
                 String remoteTime = JsonParser.parseString(response.text())
                         .getAsJsonObject()
@@ -417,58 +396,6 @@ public final class PeerConnections {
                     | DateTimeParseException malformed) {
                 context.listener().probeFailed(member, "the response is malformed: " + malformed.getMessage());
             }
-        }
-    }
-
-    /** Sends one request with a short response, on a connection of its own. */
-    private static final class PeerHttpRequest {
-        private static final String MESSAGE_PATH = "/raft";
-        static final String PROBING_PATH = "/raft/probing";
-
-        private final PeerConnectionContext context;
-        private final EventLoop loop;
-
-        PeerHttpRequest(PeerConnectionContext context, EventLoop loop) {
-            this.context = context;
-            this.loop = loop;
-        }
-
-        /** Checks whether the member responds. */
-        void probe(PeerUrl url, Consumer<PeerResponse> callback) {
-            send(url, request(url, HttpMethod.GET, PROBING_PATH, Unpooled.EMPTY_BUFFER), callback);
-        }
-
-        /** Sends a Raft message and releases its buffer. */
-        void post(PeerUrl url, ByteBuf message, Consumer<PeerResponse> callback) {
-            FullHttpRequest request = request(url, HttpMethod.POST, MESSAGE_PATH, message);
-            request.headers()
-                    .set(HttpHeaderNames.CONTENT_TYPE, "application/protobuf")
-                    .set(HttpHeaderNames.CONTENT_LENGTH, message.readableBytes());
-            send(url, request, callback);
-        }
-
-        private FullHttpRequest request(PeerUrl url, HttpMethod method, String path, ByteBuf body) {
-            FullHttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, method, path, body);
-            request.headers().set(HttpHeaderNames.HOST, url.authority()).set(HttpHeaderNames.CONNECTION, "close");
-            context.self().addHeaders(request.headers());
-            return request;
-        }
-
-        private void send(PeerUrl url, FullHttpRequest request, Consumer<PeerResponse> callback) {
-            PeerResponseReader reader = new PeerResponseReader(callback) {
-                @Override
-                void connected(ChannelHandlerContext ctx) {
-                    detach(ctx.writeAndFlush(request));
-                }
-            };
-            context.dialer()
-                    .connect(url, loop, context.options().readTimeout(), reader)
-                    .addListener(connected -> {
-                        if (!connected.isSuccess()) {
-                            request.release();
-                            callback.accept(PeerResponse.failed(PeerResponse.reasonOf(connected.cause())));
-                        }
-                    });
         }
     }
 }

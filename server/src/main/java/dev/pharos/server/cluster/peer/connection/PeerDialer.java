@@ -24,10 +24,8 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** Opens HTTP connections to other members. Thread-safe. */
@@ -38,21 +36,18 @@ public final class PeerDialer implements AutoCloseable {
     private final EventLoops eventLoops;
     private final Duration dialTimeout;
     private final TlsContext tls;
-    private final ThreadPoolExecutor lookups;
-    private final BackgroundHostResolver resolver;
+    private final ExecutorService lookups = PeerThreads.newPool("peer-names", 1, MAX_QUEUED_LOOKUPS);
+    private final AddressResolverGroup<InetSocketAddress> resolver = new AddressResolverGroup<>() {
+        @Override
+        protected AddressResolver<InetSocketAddress> newResolver(EventExecutor loop) {
+            return new BackgroundHostResolver(loop).asAddressResolver();
+        }
+    };
 
     public PeerDialer(EventLoops eventLoops, Duration dialTimeout, TlsContext tls) {
         this.tls = tls;
         this.eventLoops = eventLoops;
         this.dialTimeout = dialTimeout;
-        this.lookups = new ThreadPoolExecutor(
-                1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED_LOOKUPS), task -> {
-                    Thread thread = new Thread(task, "peer-names");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        lookups.allowCoreThreadTimeOut(true);
-        this.resolver = new BackgroundHostResolver(lookups);
     }
 
     public EventLoop nextLoop() {
@@ -96,65 +91,48 @@ public final class PeerDialer implements AutoCloseable {
     }
 
     /** Resolves host names on another thread, because a DNS lookup would block the event loop. Thread-safe. */
-    private static final class BackgroundHostResolver extends AddressResolverGroup<InetSocketAddress> {
-        private final Executor lookupThread;
-
-        BackgroundHostResolver(Executor lookupThread) {
-            this.lookupThread = lookupThread;
+    private final class BackgroundHostResolver extends InetNameResolver {
+        BackgroundHostResolver(EventExecutor loop) {
+            super(loop);
         }
 
         @Override
-        protected AddressResolver<InetSocketAddress> newResolver(EventExecutor loop) {
-            return new EventLoopHostResolver(loop, lookupThread).asAddressResolver();
-        }
-
-        /** The resolver for one event loop. */
-        private static final class EventLoopHostResolver extends InetNameResolver {
-            private final Executor lookupThread;
-
-            EventLoopHostResolver(EventExecutor loop, Executor lookupThread) {
-                super(loop);
-                this.lookupThread = lookupThread;
+        protected void doResolve(String name, Promise<InetAddress> promise) {
+            byte[] literal = NetUtil.createByteArrayFromIpAddressString(name);
+            if (literal == null) {
+                lookUp(promise, () -> promise.trySuccess(InetAddress.getByName(name)));
+                return;
             }
-
-            @Override
-            protected void doResolve(String name, Promise<InetAddress> promise) {
-                byte[] literal = NetUtil.createByteArrayFromIpAddressString(name);
-                if (literal == null) {
-                    lookUp(promise, () -> promise.trySuccess(InetAddress.getByName(name)));
-                    return;
-                }
-                try {
-                    promise.setSuccess(InetAddress.getByAddress(name, literal));
-                } catch (UnknownHostException impossible) {
-                    promise.setFailure(impossible);
-                }
-            }
-
-            @Override
-            protected void doResolveAll(String name, Promise<List<InetAddress>> promise) {
-                lookUp(promise, () -> promise.trySuccess(List.of(InetAddress.getAllByName(name))));
-            }
-
-            private void lookUp(Promise<?> promise, Lookup lookup) {
-                try {
-                    lookupThread.execute(() -> {
-                        try {
-                            lookup.run();
-                        } catch (UnknownHostException unknown) {
-                            promise.tryFailure(unknown);
-                        }
-                    });
-                } catch (RejectedExecutionException rejected) {
-                    promise.tryFailure(rejected);
-                }
+            try {
+                promise.setSuccess(InetAddress.getByAddress(name, literal));
+            } catch (UnknownHostException impossible) {
+                promise.setFailure(impossible);
             }
         }
 
-        /** A blocking DNS lookup. */
-        @FunctionalInterface
-        private interface Lookup {
-            void run() throws UnknownHostException;
+        @Override
+        protected void doResolveAll(String name, Promise<List<InetAddress>> promise) {
+            lookUp(promise, () -> promise.trySuccess(List.of(InetAddress.getAllByName(name))));
         }
+
+        private void lookUp(Promise<?> promise, Lookup lookup) {
+            try {
+                lookups.execute(() -> {
+                    try {
+                        lookup.run();
+                    } catch (UnknownHostException unknown) {
+                        promise.tryFailure(unknown);
+                    }
+                });
+            } catch (RejectedExecutionException rejected) {
+                promise.tryFailure(rejected);
+            }
+        }
+    }
+
+    /** A blocking DNS lookup. */
+    @FunctionalInterface
+    private interface Lookup {
+        void run() throws UnknownHostException;
     }
 }

@@ -5,7 +5,6 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import dev.pharos.raft.codec.MalformedRecordException;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
-import dev.pharos.server.cluster.peer.connection.PeerConnections.PeerStatus;
 import dev.pharos.server.network.limits.ReceiveAccount;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -40,11 +39,13 @@ import org.jspecify.annotations.Nullable;
  * process has probably ended, and Raft is told so, once. A member that stops may still answer the first attempts.
  */
 final class PeerStreamReader {
+    /** The pause between attempts to open the stream. */
+    private static final Duration REDIAL_PAUSE = Duration.ofMillis(100);
+
     private final PeerConnectionContext context;
     private final long member;
     private final StreamType type;
-    private final PeerAddressRotation addresses;
-    private final PeerStatus status;
+    private final PeerConnections peer;
     private final EventLoop loop;
     private @Nullable Channel channel;
     private boolean closed;
@@ -54,17 +55,11 @@ final class PeerStreamReader {
 
     private long probedAt = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
 
-    PeerStreamReader(
-            PeerConnectionContext context,
-            long member,
-            StreamType type,
-            PeerAddressRotation addresses,
-            PeerStatus status) {
+    PeerStreamReader(PeerConnectionContext context, PeerConnections peer, StreamType type) {
         this.context = context;
-        this.member = member;
+        this.member = peer.member();
         this.type = type;
-        this.addresses = addresses;
-        this.status = status;
+        this.peer = peer;
         this.loop = context.dialer().nextLoop();
     }
 
@@ -85,12 +80,12 @@ final class PeerStreamReader {
         if (closed) {
             return;
         }
-        PeerUrl url = addresses.current().orElse(null);
+        PeerUrl url = peer.currentUrl().orElse(null);
         if (url == null) {
             reportFailed("the member has no usable peer URL");
             return;
         }
-        PeerStreamConnection incoming = new PeerStreamConnection(this, url);
+        PeerStreamConnection incoming = new PeerStreamConnection(url);
         context.dialer()
                 .connect(url, loop, context.options().readTimeout(), incoming)
                 .addListener(connected -> {
@@ -100,70 +95,27 @@ final class PeerStreamReader {
                 });
     }
 
-    // Called by the connection.
-
-    PeerConnectionContext context() {
-        return context;
-    }
-
-    long member() {
-        return member;
-    }
-
-    StreamType type() {
-        return type;
-    }
-
-    /** The connection is established; returns whether it is still needed. */
-    boolean attach(Channel newChannel) {
-        channel = newChannel;
-        return !closed;
-    }
-
-    void opened() {
-        wasOpen = true;
-
-        status.markActive();
-        context.listener().streamOpened(member, type);
-    }
-
-    void connectFailed(PeerUrl url, String reason) {
+    private void connectFailed(PeerUrl url, String reason) {
         if (wasOpen && !closed) {
             wasOpen = false;
             context.inbox().gone(member);
         }
-        addresses.markFailed(url);
+        peer.markUrlFailed(url);
         reportFailed(reason);
-    }
-
-    void rejected(PeerUrl url, int status, String text) {
-        addresses.markFailed(url);
-        context.listener().rejected(member, status, text);
-        reportFailed("HTTP status " + status + " " + text);
-    }
-
-    /** The member has closed the stream, for example because it has accepted a newer one. */
-    void closedByPeer() {
-        reportLost("the member has closed it");
-    }
-
-    void readFailed(String reason) {
-        status.markFailed("cannot read the " + type.pathName() + " stream: " + reason);
-        reportLost(reason);
     }
 
     private void reportLost(String reason) {
         context.listener().streamLost(member, type, reason);
         // A stream that is closed as soon as it is open must not cause a busy loop.
         long now = System.nanoTime();
-        boolean isProbing = now - probedAt > context.options().redialPause().toNanos();
+        boolean isProbing = now - probedAt > REDIAL_PAUSE.toNanos();
         probedAt = now;
-        reconnect(isProbing ? Duration.ZERO : context.options().redialPause());
+        reconnect(isProbing ? Duration.ZERO : REDIAL_PAUSE);
     }
 
     private void reportFailed(String reason) {
-        status.markFailed("cannot open the " + type.pathName() + " stream: " + reason);
-        reconnect(context.options().redialPause());
+        peer.markFailed("cannot open the " + type.pathName() + " stream: " + reason);
+        reconnect(REDIAL_PAUSE);
     }
 
     private void reconnect(Duration pause) {
@@ -174,10 +126,9 @@ final class PeerStreamReader {
     }
 
     /** One connection of a {@link PeerStreamReader}. Owned by its event loop. */
-    private static final class PeerStreamConnection extends SimpleChannelInboundHandler<HttpObject> {
+    private final class PeerStreamConnection extends SimpleChannelInboundHandler<HttpObject> {
         private static final int MAX_REJECTION_CHARS = 4096;
 
-        private final PeerStreamReader stream;
         private final PeerUrl url;
         private final FrameDecoder decoder;
         private final StringBuilder rejectionText = new StringBuilder();
@@ -185,37 +136,28 @@ final class PeerStreamReader {
         private @Nullable ReceiveAccount memory;
         private int status;
 
-        PeerStreamConnection(PeerStreamReader stream, PeerUrl url) {
-            this.stream = stream;
+        PeerStreamConnection(PeerUrl url) {
             this.url = url;
-            PeerConnectionContext context = stream.context();
-            this.decoder = stream.type()
-                    .newDecoder(
-                            stream.member(),
-                            context.self().id(),
-                            context.options().limits().maxMessageBytes(),
-                            this::deliver);
+            int maxBytes = context.options().limits().maxMessageBytes();
+            this.decoder = type.newDecoder(member, context.self().id(), maxBytes, this::deliver);
         }
 
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
-            if (!stream.attach(ctx.channel())) {
+            channel = ctx.channel();
+            if (closed) {
                 detach(ctx.close());
                 return;
             }
-            memory = stream.context()
-                    .options()
-                    .limits()
-                    .budget()
-                    .open(
-                            ctx.channel(),
-                            () -> exceptionCaught(ctx, new MalformedRecordException("too many incomplete messages")));
-            LocalMember self = stream.context().self();
-            FullHttpRequest request = new DefaultFullHttpRequest(
-                    HttpVersion.HTTP_1_1, HttpMethod.GET, stream.type().path(self.id()));
+            Runnable onOverflow =
+                    () -> exceptionCaught(ctx, new MalformedRecordException("too many incomplete messages"));
+            memory = context.options().limits().budget().open(ctx.channel(), onOverflow);
+            LocalMember self = context.self();
+            FullHttpRequest request =
+                    new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, type.path(self.id()));
             request.headers().set(HttpHeaderNames.HOST, url.authority());
             self.addHeaders(request.headers());
-            request.headers().set(LocalMember.TO, Long.toHexString(stream.member()));
+            request.headers().set(LocalMember.TO, Long.toHexString(member));
             detach(ctx.writeAndFlush(request));
         }
 
@@ -228,7 +170,9 @@ final class PeerStreamReader {
             if (part instanceof HttpResponse response) {
                 status = response.status().code();
                 if (status == 200) {
-                    stream.opened();
+                    wasOpen = true;
+                    peer.markActive();
+                    context.listener().streamOpened(member, type);
                 }
             }
             if (part instanceof HttpContent content) {
@@ -241,7 +185,7 @@ final class PeerStreamReader {
 
         private void read(ByteBuf bytes) {
             if (status == 200) {
-                stream.context().listener().received(stream.member(), bytes.readableBytes());
+                context.listener().received(member, bytes.readableBytes());
                 decoder.decode(bytes);
                 if (memory != null) {
                     memory.setHeldBytes(decoder.heldBytes());
@@ -255,16 +199,16 @@ final class PeerStreamReader {
             if (message instanceof InstallSnapshot) {
                 throw new MalformedRecordException("a snapshot message without a body");
             }
-            stream.context().inbox().receive(message);
+            context.inbox().receive(message);
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             error = PeerResponse.reasonOf(cause);
             if (cause instanceof MalformedRecordException) {
-                stream.context().listener().receiveFailed(Long.toHexString(stream.member()), error);
+                context.listener().receiveFailed(Long.toHexString(member), error);
             } else if (status == 0 && cause.getCause() instanceof SSLException refusal) {
-                stream.context().listener().handshakeFailed(stream.member(), url, PeerResponse.reasonOf(refusal));
+                context.listener().handshakeFailed(member, url, PeerResponse.reasonOf(refusal));
             }
             detach(ctx.close());
         }
@@ -275,13 +219,18 @@ final class PeerStreamReader {
                 memory.setHeldBytes(0);
             }
             if (status == 0) {
-                stream.connectFailed(url, error == null ? "the connection was closed before the response" : error);
+                connectFailed(url, error == null ? "the connection was closed before the response" : error);
             } else if (status != 200) {
-                stream.rejected(url, status, rejectionText.toString().strip());
+                String text = rejectionText.toString().strip();
+                peer.markUrlFailed(url);
+                context.listener().rejected(member, status, text);
+                reportFailed("HTTP status " + status + " " + text);
             } else if (error == null) {
-                stream.closedByPeer();
+                // For example, because it has accepted a newer stream.
+                reportLost("the member has closed it");
             } else {
-                stream.readFailed(error);
+                peer.markFailed("cannot read the " + type.pathName() + " stream: " + error);
+                reportLost(error);
             }
         }
     }

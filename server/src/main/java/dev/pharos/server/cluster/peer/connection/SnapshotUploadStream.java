@@ -23,12 +23,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uploads one snapshot in a POST request, as fast as the other member accepts it and within the configured rate. Owned
+ * Uploads one snapshot in a POST request, as fast as the other member accepts it and within a limited rate. Owned
  * by a thread that may block; the event loop of the connection only wakes it up.
  */
 public final class SnapshotUploadStream extends OutputStream {
     private static final String PATH = "/raft/snapshot";
     private static final int CHUNK_BYTES = 64 * 1024;
+
+    /** How long the receiver may take to respond after a complete snapshot. */
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
+
+    /** Limits the rate of a snapshot, so that it doesn't delay messages. */
+    private static final long MAX_BYTES_PER_SECOND = 256L << 20;
+
     private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final PeerConnectionContext context;
@@ -73,11 +80,6 @@ public final class SnapshotUploadStream extends OutputStream {
         return bytes;
     }
 
-    /** Sends the header in front of the snapshot's body. */
-    public void writeHeader(ByteBuf head) throws IOException {
-        send(head);
-    }
-
     @Override
     public void write(int single) throws IOException {
         write(new byte[] {(byte) single}, 0, 1);
@@ -93,7 +95,8 @@ public final class SnapshotUploadStream extends OutputStream {
         }
     }
 
-    private void send(ByteBuf chunk) throws IOException {
+    /** Sends a part of the request, and releases its buffer. */
+    public void send(ByteBuf chunk) throws IOException {
         try {
             throttle();
             response.awaitWritable(channel, context.options().readTimeout().toNanos());
@@ -110,7 +113,7 @@ public final class SnapshotUploadStream extends OutputStream {
 
     /** Sleeps if the upload is ahead of the allowed rate. */
     private void throttle() throws InterruptedException {
-        double allowedNanos = bytes * 1e9 / context.options().snapshotBytesPerSecond();
+        double allowedNanos = bytes * 1e9 / MAX_BYTES_PER_SECOND;
         long aheadNanos = (long) allowedNanos - (System.nanoTime() - startNanos);
         if (aheadNanos > 0) {
             TimeUnit.NANOSECONDS.sleep(Math.min(aheadNanos, MAX_PAUSE_NANOS));
@@ -121,8 +124,7 @@ public final class SnapshotUploadStream extends OutputStream {
     public void finish() throws IOException {
         detach(channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));
         try {
-            PeerResponse result =
-                    response.await(context.options().snapshotTimeout().toNanos());
+            PeerResponse result = response.await(RESPONSE_TIMEOUT.toNanos());
             if (result.status() != 204) {
                 throw new IOException(result.reason());
             }

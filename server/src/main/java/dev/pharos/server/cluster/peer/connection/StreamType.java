@@ -1,8 +1,9 @@
 package dev.pharos.server.cluster.peer.connection;
 
-import dev.pharos.server.cluster.peer.connection.FrameDecoder.DecodedMessageListener;
+import dev.pharos.raft.model.RaftMessage;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The two kinds of streams between members. */
 public enum StreamType {
@@ -46,7 +47,7 @@ public enum StreamType {
      *
      * @param maxBytes the longest message that is accepted
      */
-    FrameDecoder newDecoder(long from, long to, int maxBytes, DecodedMessageListener listener) {
+    FrameDecoder newDecoder(long from, long to, int maxBytes, Consumer<RaftMessage> listener) {
         return switch (this) {
             case APPEND -> new AppendStreamDecoder(from, to, maxBytes, listener);
             case MESSAGE -> new MessageStreamDecoder(maxBytes, listener);
