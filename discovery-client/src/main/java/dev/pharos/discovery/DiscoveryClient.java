@@ -48,7 +48,6 @@ import java.util.regex.Pattern;
  * <p>Thread-safe. A program needs one.
  */
 public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
-
     private static final Pattern NAME_IN_SITE = Pattern.compile("(.+)\\.service\\.([^.]+)\\.pharos");
 
     private final Client client;
@@ -58,7 +57,6 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
     private final Map<String, ServiceView> views = new ConcurrentHashMap<>();
     private final EtcdNamingClient etcdNaming;
     private final SharedSessions sessions;
-
     private final ConsumerAckReporter acks;
 
     private DiscoveryClient(Client client, boolean ownsClient, DiscoveryOptions options) {

@@ -18,6 +18,7 @@ import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /**
@@ -85,11 +86,7 @@ public final class DiscoveryAdmin {
         });
     }
 
-    private interface Change {
-        Operation apply(Bytes key, Optional<KeyValue> previous);
-    }
-
-    private long update(String name, Change change) {
+    private long update(String name, BiFunction<Bytes, Optional<KeyValue>, Operation> change) {
         Bytes key = Bytes.fromUtf8(name);
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
             Optional<KeyValue> previous = kv.get(key);

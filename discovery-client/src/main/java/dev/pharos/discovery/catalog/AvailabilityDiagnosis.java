@@ -1,5 +1,6 @@
 package dev.pharos.discovery.catalog;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.discovery.internal.RegistryAccess;
@@ -26,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out why a service has no available instance, for error messages.
  *
- * <p>However many calls fail, the registry is asked at most once a second. Thread-safe: guarded by this object's
- * monitor.
+ * <p>However many calls fail, the registry is asked at most once a second. Thread-safe.
  */
 final class AvailabilityDiagnosis {
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(4);
@@ -53,6 +53,7 @@ final class AvailabilityDiagnosis {
     private final String prefix;
 
     /** The check that is running, or the last one. */
+    @GuardedBy("this")
     private @Nullable CompletableFuture<DiscoveryException> lastCheck;
 
     /** When the last check ended, on the monotonic clock. */
@@ -203,12 +204,8 @@ final class AvailabilityDiagnosis {
             if (page.first().isEmpty() || names.size() == MAX_SCANNED_SERVICES) {
                 return CompletableFuture.completedFuture(names);
             }
-            String path = page.first()
-                    .get()
-                    .key()
-                    .toUtf8()
-                    .substring(keys.rootPrefix().length());
-            String name = path.split("/", -1)[0];
+            String path = page.first().get().key().toUtf8();
+            String name = path.substring(keys.rootPrefix().length()).split("/", -1)[0];
             names.add(name);
             return serviceNamesFrom(keys.rootPrefix() + name + AFTER_SLASH, names);
         });

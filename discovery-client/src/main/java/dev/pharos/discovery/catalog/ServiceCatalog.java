@@ -3,6 +3,7 @@ package dev.pharos.discovery.catalog;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.common.collect.Sets;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.client.internal.Futures;
@@ -43,12 +44,12 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
@@ -69,7 +70,20 @@ import org.pcollections.HashTreePMap;
  * <p><b>Other sites.</b> A service with the setting {@code failover} or {@code home} also has the instances of the
  * other sites that get its calls now; see {@link ServiceSnapshot#sites}.
  *
- * <p>Thread-safe. Updates are applied one at a time, guarded by this object's monitor.
+ * <p><b>Design.</b> A {@link PrefixCache} follows the keys. The catalog decodes each changed key once, and passes it to
+ * the {@link SelfPreservation} of its service. A {@link SiteOverlay} then adds the instances of other sites.
+ *
+ * <pre>
+ *   registrations --+
+ *                   +--&gt; SelfPreservation --&gt; ServiceSnapshot (immutable) --&gt; listeners, load balancers
+ *   overrides ------+
+ * </pre>
+ *
+ * <p>The result is published as one immutable map, in which an unchanged service keeps its snapshot object, so load
+ * balancers detect a change by identity. No event marks the end of self-preservation or the recovery of a site, so such
+ * services are evaluated again each second.
+ *
+ * <p>Thread-safe. Reads take no lock. Updates are applied under the monitor, on callback threads.
  *
  * @hidden
  */
@@ -92,27 +106,41 @@ public final class ServiceCatalog implements AutoCloseable {
 
     private final Map<String, ServiceSnapshot> cachedServices;
 
+    @GuardedBy("this")
     private final Map<String, SelfPreservation> preservations = new HashMap<>();
-    private final List<Consumer<CatalogUpdate>> listeners = new ArrayList<>();
+
+    private final List<Consumer<CatalogUpdate>> listeners = new CopyOnWriteArrayList<>();
     /** Services with lost instances, whether preserved or not. */
+    @GuardedBy("this")
     private final Set<String> servicesWithLosses = new LinkedHashSet<>();
 
     /** Services that change with other sites, and those of them that also change with time. */
+    @GuardedBy("this")
     private final Set<String> servicesWithSites = new HashSet<>();
 
+    @GuardedBy("this")
     private final Set<String> dueServices = new HashSet<>();
 
     private final LostInstanceProber prober = new LostInstanceProber(this::onConnectionRefused);
     /** Preserved instances that refuse connections, until the next update removes them. */
+    @GuardedBy("this")
     private final List<ServiceInstance> refused = new ArrayList<>();
 
+    @GuardedBy("this")
     private Set<String> truncated = Set.of();
+
+    @GuardedBy("this")
     private boolean acceptsLosses;
     /** Whether services that appear wait for their other sites, so that no first call goes to the wrong one. */
+    @GuardedBy("this")
     private boolean awaitsSites;
 
+    @GuardedBy("this")
     private boolean isRecheckScheduled;
+
+    @GuardedBy("this")
     private boolean closed;
+
     private volatile HashPMap<String, ServiceSnapshot> services = HashTreePMap.empty();
 
     private ServiceCatalog(
@@ -199,16 +227,10 @@ public final class ServiceCatalog implements AutoCloseable {
     @Internal
     public static ServiceCatalog open(
             Client client, InstanceCodec instanceCodec, String prefix, SelfPreservationOptions options) {
-        return new ServiceCatalog(
-                client,
-                new CatalogKeySpace(
-                        prefix,
-                        DiscoveryKeys.defaults(),
-                        instanceCodec,
-                        Optional.empty(),
-                        CatalogBudget.perService(CatalogBudget.DEFAULT_SERVICE_BYTES)),
-                options,
-                catalog -> SiteOverlay.NONE);
+        CatalogBudget budget = CatalogBudget.perService(CatalogBudget.DEFAULT_SERVICE_BYTES);
+        CatalogKeySpace keySpace =
+                new CatalogKeySpace(prefix, DiscoveryKeys.defaults(), instanceCodec, Optional.empty(), budget);
+        return new ServiceCatalog(client, keySpace, options, catalog -> SiteOverlay.NONE);
     }
 
     /** Returns all known services by name. */
@@ -305,11 +327,7 @@ public final class ServiceCatalog implements AutoCloseable {
         CatalogUpdate first = new CatalogUpdate(Map.of(), services, services.keySet());
         callbacks.execute(() -> listener.accept(first));
         listeners.add(listener);
-        return () -> removeListener(listener);
-    }
-
-    private synchronized void removeListener(Consumer<CatalogUpdate> listener) {
-        listeners.remove(listener);
+        return () -> listeners.remove(listener);
     }
 
     private synchronized void apply(CacheUpdate update) {
@@ -319,19 +337,22 @@ public final class ServiceCatalog implements AutoCloseable {
         truncated = nowTruncated;
         for (KeyDifference difference : update.changes()) {
             KeyValue pair = difference.after().or(difference::before).orElseThrow();
-            keySpace.parse(pair.key()).ifPresent(key -> {
-                apply(key, update.after(), difference.after());
-                affected.add(key.service());
-            });
+            Optional<ParsedKey> key = keySpace.parse(pair.key());
+            if (key.isPresent()) {
+                apply(key.get(), update.after(), difference.after());
+                affected.add(key.get().service());
+            }
         }
         evaluate(affected, update.after().revision());
     }
 
+    @GuardedBy("this")
     private SelfPreservation preservationOf(String service) {
         return preservations.computeIfAbsent(
                 service, first -> new SelfPreservation(options, keySpace.openForLost(service)));
     }
 
+    @GuardedBy("this")
     private void apply(ParsedKey key, PrefixSnapshot registry, Optional<KeyValue> pair) {
         SelfPreservation preservation = preservationOf(key.service());
         keySpace.forgetMalformed(key);
@@ -348,6 +369,7 @@ public final class ServiceCatalog implements AutoCloseable {
         }
     }
 
+    @GuardedBy("this")
     private void updateInstance(ParsedKey key, Optional<ServiceInstance> instance, SelfPreservation preservation) {
         if (instance.isPresent()) {
             preservation.put(instance.get(), System.nanoTime());
@@ -360,6 +382,7 @@ public final class ServiceCatalog implements AutoCloseable {
     }
 
     /** Evaluates self-preservation for these services and publishes what changed. */
+    @GuardedBy("this")
     private void evaluate(Set<String> names, long revision) {
         HashPMap<String, ServiceSnapshot> next = services;
         Set<String> changed = new LinkedHashSet<>();
@@ -400,6 +423,7 @@ public final class ServiceCatalog implements AutoCloseable {
         }
     }
 
+    @GuardedBy("this")
     private ServiceSnapshot overlay(String name, SelfPreservation preservation, long revision) {
         boolean isChanged = preservation.snapshot() != snapshot(name).withoutFailover();
         ServiceSnapshot stored = isChanged ? preservation.setRevision(revision) : preservation.snapshot();
@@ -431,7 +455,7 @@ public final class ServiceCatalog implements AutoCloseable {
     }
 
     /** Evaluates a service again in a second. To be called by the overlay. */
-    void evaluateLater(String service) {
+    synchronized void evaluateLater(String service) {
         dueServices.add(service);
     }
 
@@ -472,12 +496,17 @@ public final class ServiceCatalog implements AutoCloseable {
         }
     }
 
+    @GuardedBy("this")
     private List<ServiceInstance> preservedInstances() {
-        return servicesWithLosses.stream()
-                .flatMap(name -> Stream.ofNullable(preservations.get(name)))
-                .map(SelfPreservation::snapshot)
-                .flatMap(snapshot -> snapshot.preserved().stream().flatMap(id -> snapshot.find(id).stream()))
-                .toList();
+        List<ServiceInstance> instances = new ArrayList<>();
+        for (String name : servicesWithLosses) {
+            SelfPreservation preservation = preservations.get(name);
+            if (preservation != null) {
+                ServiceSnapshot snapshot = preservation.snapshot();
+                snapshot.preserved().forEach(id -> snapshot.find(id).ifPresent(instances::add));
+            }
+        }
+        return instances;
     }
 
     /** Collects refused instances, so that many of them make one update. */
@@ -532,7 +561,7 @@ public final class ServiceCatalog implements AutoCloseable {
         keySpace.close();
     }
 
-    /** Changes the services of a {@link ServiceCatalog} by what is known of other sites. Guarded by its monitor. */
+    /** Changes the services of a {@link ServiceCatalog} by what is known of other sites. Called under its monitor. */
     interface SiteOverlay {
         /** Changes nothing. */
         SiteOverlay NONE = (service, stored) -> stored;
@@ -568,7 +597,7 @@ public final class ServiceCatalog implements AutoCloseable {
      * instance is dead: its machine answers, but no program listens at the port any more. A timeout proves nothing, and
      * neither does a connection: a proxy in between may accept it for a dead instance.
      *
-     * <p>Thread-safe: guarded by this object's monitor. Up to 16 threads connect while there are instances to probe.
+     * <p>Thread-safe. Up to 16 threads connect while there are instances to probe.
      */
     private static final class LostInstanceProber {
         private static final int MAX_THREADS = 16;
@@ -577,10 +606,14 @@ public final class ServiceCatalog implements AutoCloseable {
 
         private final Consumer<ServiceInstance> onRefused;
         private final Executor executor = CallbackThreadPool.create();
+
+        @GuardedBy("this")
         private final Queue<ServiceInstance> pending = new ArrayDeque<>();
         /** When each preserved instance was last probed, on the monotonic clock. */
+        @GuardedBy("this")
         private final Map<ServiceInstance, Long> lastProbed = new HashMap<>();
 
+        @GuardedBy("this")
         private int activeThreads;
 
         LostInstanceProber(Consumer<ServiceInstance> onRefused) {

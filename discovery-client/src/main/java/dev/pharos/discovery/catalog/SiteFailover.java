@@ -176,13 +176,9 @@ final class SiteFailover implements SiteOverlay {
                 factors[i] /= called.stream()
                         .mapToDouble(ServiceInstance::effectiveWeight)
                         .sum();
-                heaviest = Math.max(
-                        heaviest,
-                        factors[i]
-                                * called.stream()
-                                        .mapToInt(ServiceInstance::weight)
-                                        .max()
-                                        .orElse(0));
+                int maxWeight =
+                        called.stream().mapToInt(ServiceInstance::weight).max().orElse(0);
+                heaviest = Math.max(heaviest, factors[i] * maxWeight);
             }
         }
         double scale = MAX_WEIGHT / heaviest;

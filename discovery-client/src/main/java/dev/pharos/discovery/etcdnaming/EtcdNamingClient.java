@@ -101,7 +101,7 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
     /** Registers an address with metadata, for programs that use it. */
     public EtcdNamingRegistration register(String target, String address, Map<String, String> metadata, Duration ttl) {
         EtcdNamingCodec codec = new EtcdNamingCodec(target);
-        return EtcdNamingRegistration.start(
+        return new EtcdNamingRegistration(
                 client, codec.prefix() + address, EtcdNamingCodec.value(address, metadata), ttl);
     }
 
@@ -185,12 +185,10 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
         private static Map<String, String> metadata(@Nullable JsonElement element) {
             Map<String, String> metadata = new LinkedHashMap<>();
             if (element instanceof JsonObject object) {
-                object.entrySet()
-                        .forEach(entry -> metadata.put(
-                                entry.getKey(),
-                                entry.getValue().isJsonPrimitive()
-                                        ? entry.getValue().getAsString()
-                                        : entry.getValue().toString()));
+                for (Map.Entry<String, JsonElement> entry : object.entrySet()) {
+                    JsonElement value = entry.getValue();
+                    metadata.put(entry.getKey(), value.isJsonPrimitive() ? value.getAsString() : value.toString());
+                }
             }
             return metadata;
         }

@@ -22,19 +22,14 @@ public final class EtcdNamingRegistration implements AutoCloseable {
     private final Session session;
     private final PersistentKey key;
 
-    private EtcdNamingRegistration(String name, Session session, PersistentKey key) {
-        this.name = name;
-        this.session = session;
-        this.key = key;
-    }
-
     /**
      * Starts the registration. It replaces an existing key: no other program can listen at the same address, so the one
      * that wrote it is gone.
      */
-    static EtcdNamingRegistration start(Client client, String key, Bytes value, Duration ttl) {
-        Session session = Session.openRecovering(client, ttl);
-        return new EtcdNamingRegistration(key, session, PersistentKey.takeOver(session, Bytes.fromUtf8(key), value));
+    EtcdNamingRegistration(Client client, String name, Bytes value, Duration ttl) {
+        this.name = name;
+        this.session = Session.openRecovering(client, ttl);
+        this.key = PersistentKey.takeOver(session, Bytes.fromUtf8(name), value);
     }
 
     /** Completes when the address is written, with the revision of the write. */

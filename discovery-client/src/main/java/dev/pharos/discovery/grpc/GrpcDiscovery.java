@@ -39,6 +39,8 @@ public final class GrpcDiscovery {
     /** Attribute of each address group: its instance, for other load-balancing policies. */
     public static final Attributes.Key<ServiceInstance> INSTANCE = Attributes.Key.create("pharos-instance");
 
+    private static final int DEFAULT_PRIORITY = 5;
+
     private GrpcDiscovery() {}
 
     /**
@@ -64,43 +66,32 @@ public final class GrpcDiscovery {
      * times. Without a {@code port}, the port named {@code grpc} is used, or else the main one.
      */
     public static NameResolverProvider nameResolverProvider(ServiceLocator locator) {
-        return new ServiceNameResolverProvider(locator);
-    }
-
-    /** gRPC name resolver provider for {@code pharos:} targets. */
-    private static final class ServiceNameResolverProvider extends NameResolverProvider {
-        private static final int DEFAULT_PRIORITY = 5;
-
-        private final ServiceLocator locator;
-
-        ServiceNameResolverProvider(ServiceLocator locator) {
-            this.locator = locator;
-        }
-
-        @Override
-        public String getDefaultScheme() {
-            return ServiceTarget.SCHEME;
-        }
-
-        /** Returns null for other schemes, as gRPC requires. */
-        @Override
-        public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
-            if (!ServiceTarget.SCHEME.equals(target.getScheme())) {
-                return null;
+        return new NameResolverProvider() {
+            @Override
+            public String getDefaultScheme() {
+                return ServiceTarget.SCHEME;
             }
-            ServiceTarget serviceTarget = ServiceTarget.parse(target);
-            return new ServiceNameResolver(
-                    locator.service(serviceTarget.service()), serviceTarget, args.getOffloadExecutor());
-        }
 
-        @Override
-        protected boolean isAvailable() {
-            return true;
-        }
+            /** Returns null for other schemes, as gRPC requires. */
+            @Override
+            public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
+                if (!ServiceTarget.SCHEME.equals(target.getScheme())) {
+                    return null;
+                }
+                ServiceTarget serviceTarget = ServiceTarget.parse(target);
+                return new ServiceNameResolver(
+                        locator.service(serviceTarget.service()), serviceTarget, args.getOffloadExecutor());
+            }
 
-        @Override
-        protected int priority() {
-            return DEFAULT_PRIORITY;
-        }
+            @Override
+            protected boolean isAvailable() {
+                return true;
+            }
+
+            @Override
+            protected int priority() {
+                return DEFAULT_PRIORITY;
+            }
+        };
     }
 }

@@ -1,7 +1,6 @@
 package dev.pharos.discovery.grpc;
 
 import dev.pharos.formats.registry.ServiceInstance;
-import io.grpc.ConnectivityState;
 import io.grpc.ConnectivityStateInfo;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.LoadBalancer.CreateSubchannelArgs;
@@ -24,7 +23,9 @@ final class InstanceConnection {
     private final Set<SocketAddress> addresses;
     private final Instant registeredAt;
 
-    private ConnectivityState state = ConnectivityState.CONNECTING;
+    private boolean isReady;
+
+    /** Stays until the subchannel is ready: calls are to fail, and not to wait for another attempt. */
     private Status failure = Status.OK;
 
     private InstanceConnection(Helper helper, EquivalentAddressGroup group, Runnable onChange) {
@@ -60,21 +61,21 @@ final class InstanceConnection {
     private void onStateChange(ConnectivityStateInfo next) {
         switch (next.getState()) {
             case READY -> {
-                state = ConnectivityState.READY;
+                isReady = true;
                 failure = Status.OK;
             }
             case TRANSIENT_FAILURE -> {
-                state = ConnectivityState.TRANSIENT_FAILURE;
+                isReady = false;
                 failure = next.getStatus();
                 helper.refreshNameResolution();
             }
             case IDLE -> {
                 // The server closed the connection, and may have stopped.
-                markConnecting();
+                isReady = false;
                 helper.refreshNameResolution();
                 subchannel.requestConnection();
             }
-            case CONNECTING -> markConnecting();
+            case CONNECTING -> isReady = false;
             case SHUTDOWN -> {
                 return;
             }
@@ -82,23 +83,13 @@ final class InstanceConnection {
         onChange.run();
     }
 
-    /**
-     * Marks the subchannel as connecting. After a failure it stays failed until it is ready: calls are to fail, and not
-     * to wait for another attempt.
-     */
-    private void markConnecting() {
-        if (state != ConnectivityState.TRANSIENT_FAILURE) {
-            state = ConnectivityState.CONNECTING;
-        }
-    }
-
     boolean isReady() {
-        return state == ConnectivityState.READY;
+        return isReady;
     }
 
     /** Whether it is ready, or connecting without a failure. */
     boolean mayConnect() {
-        return state != ConnectivityState.TRANSIENT_FAILURE;
+        return failure.isOk();
     }
 
     /** Returns the last failure; OK if there was none since it was ready. */

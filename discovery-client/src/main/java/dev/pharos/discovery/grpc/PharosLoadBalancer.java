@@ -1,6 +1,7 @@
 package dev.pharos.discovery.grpc;
 
 import dev.pharos.discovery.grpc.ServiceNameResolver.ResolvedService;
+import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
 import dev.pharos.discovery.loadbalancer.PickedInstance;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
 import dev.pharos.discovery.loadbalancer.WeightedInstance;
@@ -14,7 +15,6 @@ import io.grpc.ClientStreamTracer.StreamInfo;
 import io.grpc.ConnectivityState;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.LoadBalancer;
-import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.Comparator;
@@ -115,12 +115,12 @@ final class PharosLoadBalancer extends LoadBalancer {
             isResolutionCurrent = false;
         }
         if (balancer != null && !instances.connected().isEmpty()) {
-            helper.updateBalancingState(ConnectivityState.READY, new InstancePicker(balancer, instances));
+            helper.updateBalancingState(ConnectivityState.READY, new InstancePicker(balancer, instances.connected()));
         } else if (!isResolutionCurrent || connections.values().stream().anyMatch(InstanceConnection::mayConnect)) {
-            helper.updateBalancingState(ConnectivityState.CONNECTING, new ConstantPicker(PickResult.withNoResult()));
+            helper.updateBalancingState(ConnectivityState.CONNECTING, constantPicker(PickResult.withNoResult()));
         } else {
             helper.updateBalancingState(
-                    ConnectivityState.TRANSIENT_FAILURE, new ConstantPicker(PickResult.withError(failure())));
+                    ConnectivityState.TRANSIENT_FAILURE, constantPicker(PickResult.withError(failure())));
         }
     }
 
@@ -181,7 +181,7 @@ final class PharosLoadBalancer extends LoadBalancer {
      *     part of their zone
      * @param connected the ready subchannels by instance id
      */
-    record ConnectedInstances(ServiceSnapshot snapshot, Map<String, Subchannel> connected) {
+    private record ConnectedInstances(ServiceSnapshot snapshot, Map<String, Subchannel> connected) {
         static final ConnectedInstances NONE = new ConnectedInstances(ServiceSnapshot.EMPTY, Map.of());
 
         ConnectedInstances {
@@ -203,8 +203,46 @@ final class PharosLoadBalancer extends LoadBalancer {
         }
     }
 
+    /** A picker with the same result for all calls: wait, or fail with an error. */
+    private static SubchannelPicker constantPicker(PickResult result) {
+        return new SubchannelPicker() {
+            @Override
+            public PickResult pickSubchannel(PickSubchannelArgs call) {
+                return result;
+            }
+        };
+    }
+
+    /** Asks the service's load balancer for an instance for each call. Called on the threads of the calls. */
+    private static final class InstancePicker extends SubchannelPicker {
+        private final ServiceLoadBalancer balancer;
+        private final Map<String, Subchannel> connected;
+
+        InstancePicker(ServiceLoadBalancer balancer, Map<String, Subchannel> connected) {
+            this.balancer = balancer;
+            this.connected = connected;
+        }
+
+        @Override
+        public PickResult pickSubchannel(PickSubchannelArgs call) {
+            LoadBalancingStrategy strategy = call.getCallOptions().getOption(GrpcDiscovery.STRATEGY);
+            return balancer.choose(strategy).map(this::toPickResult).orElse(PickResult.withNoResult());
+        }
+
+        /**
+         * An instance that was connected after this picker was made has no subchannel here. The call then waits for the
+         * next picker, which is on its way.
+         */
+        private PickResult toPickResult(WeightedInstance instance) {
+            Subchannel subchannel = connected.get(instance.instance().id());
+            return subchannel == null
+                    ? PickResult.withNoResult()
+                    : PickResult.withSubchannel(subchannel, new CallOutcomeTracer(balancer, instance));
+        }
+    }
+
     /** Reports the outcome of a call to the load balancer. A call that never reached the instance isn't counted. */
-    static final class CallOutcomeTracer extends ClientStreamTracer.Factory {
+    private static final class CallOutcomeTracer extends ClientStreamTracer.Factory {
         private final ServiceLoadBalancer balancer;
         private final WeightedInstance instance;
 

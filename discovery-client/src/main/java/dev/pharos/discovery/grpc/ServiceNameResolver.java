@@ -38,6 +38,8 @@ final class ServiceNameResolver extends NameResolver {
     /** What {@link PharosLoadBalancer} needs besides the addresses. */
     static final Attributes.Key<ResolvedService> RESOLVED_SERVICE = Attributes.Key.create("pharos-found");
 
+    private static final System.Logger LOG = System.getLogger(ServiceNameResolver.class.getName());
+
     /** How long calls wait for the registry's first answer; less if it turns out to be unreachable. */
     private static final Duration INITIAL_TIMEOUT = Duration.ofSeconds(30);
 
@@ -48,9 +50,11 @@ final class ServiceNameResolver extends NameResolver {
     private final ServiceTarget target;
     private final LoadBalancerOptions options;
     private final Executor offloadExecutor;
-    private final CachingHostResolver hosts = new CachingHostResolver();
     /** Requested updates since the last one began. */
     private final AtomicInteger pendingUpdates = new AtomicInteger();
+
+    /** The addresses of the hosts. Owned by {@link #runUpdates}. */
+    private Map<String, List<InetAddress>> lastResolved = Map.of();
 
     private CompletableFuture<Void> sync = CompletableFuture.completedFuture(null);
     private @Nullable Subscription subscription;
@@ -120,7 +124,7 @@ final class ServiceNameResolver extends NameResolver {
         Listener current = listener;
         List<ServiceInstance> matching =
                 snapshot.available().stream().filter(options.filter()).toList();
-        List<EquivalentAddressGroup> groups = hosts.resolve(matching, target);
+        List<EquivalentAddressGroup> groups = resolve(matching);
         if (current == null) {
             return;
         }
@@ -148,43 +152,33 @@ final class ServiceNameResolver extends NameResolver {
         }
     }
 
-    /** Resolves the hosts of instances, and returns the last known addresses if DNS fails. Not thread-safe. */
-    private static final class CachingHostResolver {
-        private static final System.Logger LOG = System.getLogger(CachingHostResolver.class.getName());
-
-        private Map<String, List<InetAddress>> lastResolved = Map.of();
-
-        /** Returns an address group per instance, without the instances whose host has no address. May query DNS. */
-        List<EquivalentAddressGroup> resolve(List<ServiceInstance> instances, ServiceTarget target) {
-            Map<String, List<InetAddress>> resolved = new HashMap<>();
-            List<EquivalentAddressGroup> groups = new ArrayList<>();
-            for (ServiceInstance instance : instances) {
-                List<SocketAddress> addresses = resolved.computeIfAbsent(instance.host(), this::lookup).stream()
-                        .<SocketAddress>map(address -> new InetSocketAddress(address, target.portOf(instance)))
-                        .toList();
-                if (!addresses.isEmpty()) {
-                    Attributes attributes = Attributes.newBuilder()
-                            .set(GrpcDiscovery.INSTANCE, instance)
-                            .build();
-                    groups.add(new EquivalentAddressGroup(addresses, attributes));
-                }
+    /** Returns an address group per instance, without the instances whose host has no address. May query DNS. */
+    private List<EquivalentAddressGroup> resolve(List<ServiceInstance> instances) {
+        Map<String, List<InetAddress>> resolved = new HashMap<>();
+        List<EquivalentAddressGroup> groups = new ArrayList<>();
+        for (ServiceInstance instance : instances) {
+            List<SocketAddress> addresses = resolved.computeIfAbsent(instance.host(), this::lookup).stream()
+                    .<SocketAddress>map(address -> new InetSocketAddress(address, target.portOf(instance)))
+                    .toList();
+            if (!addresses.isEmpty()) {
+                Attributes attributes = Attributes.newBuilder()
+                        .set(GrpcDiscovery.INSTANCE, instance)
+                        .build();
+                groups.add(new EquivalentAddressGroup(addresses, attributes));
             }
-            lastResolved = resolved;
-            return groups;
         }
+        lastResolved = resolved;
+        return groups;
+    }
 
-        private List<InetAddress> lookup(String host) {
-            try {
-                return List.of(InetAddress.getAllByName(host));
-            } catch (UnknownHostException unknown) {
-                Optional<List<InetAddress>> previous = Optional.ofNullable(lastResolved.get(host));
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "cannot resolve host {0}; last known addresses: {1}",
-                        host,
-                        previous);
-                return previous.orElse(List.of());
-            }
+    /** Returns the last known addresses if DNS fails. */
+    private List<InetAddress> lookup(String host) {
+        try {
+            return List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException unknown) {
+            Optional<List<InetAddress>> previous = Optional.ofNullable(lastResolved.get(host));
+            LOG.log(System.Logger.Level.WARNING, "cannot resolve host {0}; last known addresses: {1}", host, previous);
+            return previous.orElse(List.of());
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.pharos.discovery.health;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.client.model.Subscription;
@@ -45,21 +46,27 @@ import org.jspecify.annotations.Nullable;
  * expires, and the instance is removed. A fault is detected after as many intervals as the check needs results, plus
  * the timeout.
  *
- * <p>Thread-safe: guarded by this object's monitor.
+ * <p>Thread-safe.
  */
 public final class HealthMonitor implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HealthMonitor.class.getName());
 
     private final Executor executor = CallbackThreadPool.create();
     private final List<HealthCheckRunner> runners;
+
+    @GuardedBy("this")
     private final FlapDamper damper;
+
     private final List<ConflatingListener> listeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<HealthState> ready = new CompletableFuture<>();
 
     /** Whether each check has a result, so that there is a state to publish. */
+    @GuardedBy("this")
     private boolean isInitialized;
 
+    @GuardedBy("this")
     private boolean closed;
+
     private volatile HealthState state;
 
     /** The health that was last logged. Owned by {@link #logChange}. */
@@ -131,7 +138,7 @@ public final class HealthMonitor implements AutoCloseable {
      * changes, one call at a time on callback threads. A slow listener gets only the latest state.
      */
     public synchronized Subscription addListener(Consumer<HealthState> consumer) {
-        listeners.removeIf(ConflatingListener::isClosed);
+        listeners.removeIf(other -> other.closed);
         ConflatingListener listener =
                 new ConflatingListener(consumer, new CallbackDispatcher(executor).serialExecutor());
         listeners.add(listener);
@@ -152,7 +159,7 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     private List<HealthCheckState> states() {
-        return runners.stream().map(HealthCheckRunner::state).toList();
+        return runners.stream().map(runner -> runner.state).toList();
     }
 
     private synchronized void update() {
@@ -160,7 +167,7 @@ public final class HealthMonitor implements AutoCloseable {
             return;
         }
         // In this order, because a first result may arrive in between.
-        boolean isComplete = isInitialized || runners.stream().allMatch(HealthCheckRunner::hasResult);
+        boolean isComplete = isInitialized || runners.stream().allMatch(runner -> runner.hasResult);
         List<HealthCheckState> checks = states();
         if (!isComplete) {
             state = new HealthState(Health.FAILING, checks);
@@ -198,7 +205,7 @@ public final class HealthMonitor implements AutoCloseable {
         return "HealthMonitor of " + runners.size() + " checks: " + state.toProbeResult();
     }
 
-    /** Runs a health check periodically, one run at a time. Thread-safe: guarded by this object's monitor. */
+    /** Runs a health check periodically, one run at a time. Thread-safe. */
     private static final class HealthCheckRunner {
         private static final double MIN_JITTER = 0.9;
         private static final double MAX_JITTER = 1.1;
@@ -206,16 +213,28 @@ public final class HealthMonitor implements AutoCloseable {
         private final HealthCheck check;
         private final Executor executor;
         private final Runnable onResult;
+
+        @GuardedBy("this")
         private final RiseFallFilter filter;
 
+        @GuardedBy("this")
         private @Nullable ProbeRun run;
+
+        @GuardedBy("this")
         private CompletableFuture<Void> timer = CompletableFuture.completedFuture(null);
+
+        @GuardedBy("this")
         private long startedNanos;
+
+        @GuardedBy("this")
         private boolean isRunning;
         /** Whether the probe reported a change since the run started. */
+        @GuardedBy("this")
         private boolean isRerunRequested;
 
+        @GuardedBy("this")
         private boolean closed;
+
         private volatile boolean hasResult;
         private volatile HealthCheckState state;
 
@@ -231,14 +250,6 @@ public final class HealthMonitor implements AutoCloseable {
         void start() {
             check.probe().onChange(this::runEarly);
             runProbe();
-        }
-
-        boolean hasResult() {
-            return hasResult;
-        }
-
-        HealthCheckState state() {
-            return state;
         }
 
         private synchronized void runEarly() {
@@ -278,6 +289,7 @@ public final class HealthMonitor implements AutoCloseable {
         }
 
         /** Randomises the interval, so that checks that started together spread out. */
+        @GuardedBy("this")
         private long delayNanos() {
             if (isRerunRequested) {
                 return 0;
@@ -291,7 +303,7 @@ public final class HealthMonitor implements AutoCloseable {
             closed = true;
             timer.cancel(false);
             if (run != null) {
-                run.cancel();
+                run.result().cancel(false);
             }
             executor.execute(check.probe()::close);
         }
@@ -358,10 +370,6 @@ public final class HealthMonitor implements AutoCloseable {
             }
         }
 
-        boolean isClosed() {
-            return closed;
-        }
-
         @Override
         public void close() {
             closed = true;
@@ -373,7 +381,7 @@ public final class HealthMonitor implements AutoCloseable {
      *
      * <p>The timeout starts when the probe starts, since a thread may start late if CPU time is short. If the timer
      * itself fires late, this program was suspended and the probe couldn't answer either; the timeout then starts
-     * again. Thread-safe: guarded by this object's monitor.
+     * again. Thread-safe.
      */
     static final class ProbeRun implements Runnable {
         /**
@@ -387,6 +395,7 @@ public final class HealthMonitor implements AutoCloseable {
         private final LongSupplier clock;
         private final CompletableFuture<ProbeResult> result = new CompletableFuture<>();
         /** The thread that runs the probe; null if none does. */
+        @GuardedBy("this")
         private @Nullable Thread thread;
 
         private ProbeRun(Probe probe, Duration timeout, LongSupplier clock) {
@@ -421,16 +430,12 @@ public final class HealthMonitor implements AutoCloseable {
             return thread != null;
         }
 
-        void cancel() {
-            result.cancel(false);
-        }
-
         @Override
         public void run() {
-            if (attach()) {
+            if (attachThread()) {
                 startTimeout(0);
                 ProbeResult found = runProbe();
-                abandon();
+                detachThread();
                 result.complete(found);
             }
         }
@@ -451,7 +456,7 @@ public final class HealthMonitor implements AutoCloseable {
             detach(result.whenComplete((found, cancelled) -> timer.cancel(false)));
         }
 
-        private synchronized boolean attach() {
+        private synchronized boolean attachThread() {
             if (result.isDone()) {
                 return false;
             }
@@ -468,7 +473,7 @@ public final class HealthMonitor implements AutoCloseable {
         }
 
         /** Ends the run on this thread, and clears an interruption that came late: the thread goes back to its pool. */
-        private synchronized void abandon() {
+        private synchronized void detachThread() {
             thread = null;
             Thread.interrupted();
         }

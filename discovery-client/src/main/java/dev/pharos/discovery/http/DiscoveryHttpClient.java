@@ -37,7 +37,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link HttpClient} that resolves the host of a URL as the name of a service and balances the requests.
@@ -57,23 +56,29 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The wrapped client sends the requests, and still belongs to the caller.
  */
 public final class DiscoveryHttpClient extends HttpClient {
+    /** Methods that are safe to repeat (RFC 9110, 9.2.2). */
+    private static final Set<String> IDEMPOTENT_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE");
+
     private final HttpClient client;
     private final ServiceLocator locator;
     private final Predicate<ServiceInstance> filter;
-    private final HttpRetryPolicy policy;
+
+    /** The methods that are retried at another instance even if the request may have been sent. */
+    private final Set<String> retriedMethods;
+
     private final Map<String, ServiceLoadBalancer> balancers = new ConcurrentHashMap<>();
 
     private DiscoveryHttpClient(
-            HttpClient client, ServiceLocator locator, Predicate<ServiceInstance> filter, HttpRetryPolicy policy) {
+            HttpClient client, ServiceLocator locator, Predicate<ServiceInstance> filter, Set<String> retriedMethods) {
         this.client = client;
         this.locator = locator;
         this.filter = filter;
-        this.policy = policy;
+        this.retriedMethods = retriedMethods;
     }
 
     /** Creates a client on top of an {@link HttpClient}. */
     public static DiscoveryHttpClient wrap(HttpClient client, ServiceLocator locator) {
-        return new DiscoveryHttpClient(client, locator, any -> true, HttpRetryPolicy.UNSENT_REQUESTS);
+        return new DiscoveryHttpClient(client, locator, any -> true, Set.of());
     }
 
     /**
@@ -81,7 +86,7 @@ public final class DiscoveryHttpClient extends HttpClient {
      * it: it learns which instances fail.
      */
     public DiscoveryHttpClient withFilter(Predicate<ServiceInstance> other) {
-        return new DiscoveryHttpClient(client, locator, filter.and(other), policy);
+        return new DiscoveryHttpClient(client, locator, filter.and(other), retriedMethods);
     }
 
     /**
@@ -89,7 +94,7 @@ public final class DiscoveryHttpClient extends HttpClient {
      * response. Reuse it.
      */
     public DiscoveryHttpClient withIdempotentRetries() {
-        return new DiscoveryHttpClient(client, locator, filter, HttpRetryPolicy.IDEMPOTENT_METHODS);
+        return new DiscoveryHttpClient(client, locator, filter, IDEMPOTENT_METHODS);
     }
 
     @Override
@@ -127,23 +132,13 @@ public final class DiscoveryHttpClient extends HttpClient {
     /** Cancelling the future cancels the request. */
     @Override
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
-        return start(request, resolved -> client.sendAsync(resolved, handler));
+        return new FailoverExchange<>(request, resolved -> client.sendAsync(resolved, handler)).start();
     }
 
     @Override
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(
             HttpRequest request, BodyHandler<T> handler, PushPromiseHandler<T> pushes) {
-        return start(request, resolved -> client.sendAsync(resolved, handler, pushes));
-    }
-
-    private <T> CompletableFuture<HttpResponse<T>> start(
-            HttpRequest request, Function<HttpRequest, CompletableFuture<HttpResponse<T>>> sender) {
-        ServiceHttpRequest serviceRequest = ServiceHttpRequest.of(request);
-        ServiceView view = locator.service(serviceRequest.service());
-        ServiceLoadBalancer balancer = balancers.computeIfAbsent(
-                serviceRequest.service(), name -> view.balancer(view.options().withFilter(filter)));
-        Predicate<Throwable> isRetryable = failure -> policy.mayRetry(request, failure, client.followRedirects());
-        return new FailoverExchange<>(serviceRequest, balancer, isRetryable, sender).start(view);
+        return new FailoverExchange<>(request, resolved -> client.sendAsync(resolved, handler, pushes)).start();
     }
 
     @Override
@@ -201,7 +196,7 @@ public final class DiscoveryHttpClient extends HttpClient {
      *
      * <p>Only one attempt runs at a time; the thread that completes it starts the next one.
      */
-    private static final class FailoverExchange<T> {
+    private final class FailoverExchange<T> {
         private static final int MAX_ATTEMPTS = 3;
 
         /**
@@ -213,32 +208,36 @@ public final class DiscoveryHttpClient extends HttpClient {
 
         private static final int SERVER_ERROR = 500;
 
-        private final ServiceHttpRequest httpRequest;
+        private final long startedNanos = System.nanoTime();
+        private final HttpRequest request;
+        private final ServiceView view;
         private final ServiceLoadBalancer balancer;
-        private final Predicate<Throwable> isRetryable;
         private final Function<HttpRequest, CompletableFuture<HttpResponse<T>>> sender;
         private final Set<String> tried = new HashSet<>();
         private final CompletableFuture<HttpResponse<T>> result = new CompletableFuture<>();
 
-        FailoverExchange(
-                ServiceHttpRequest httpRequest,
-                ServiceLoadBalancer balancer,
-                Predicate<Throwable> isRetryable,
-                Function<HttpRequest, CompletableFuture<HttpResponse<T>>> sender) {
-            this.httpRequest = httpRequest;
-            this.balancer = balancer;
-            this.isRetryable = isRetryable;
+        /** @throws IllegalArgumentException if the URL has a port, since that comes from the registry */
+        FailoverExchange(HttpRequest request, Function<HttpRequest, CompletableFuture<HttpResponse<T>>> sender) {
+            if (request.uri().getPort() >= 0) {
+                throw new IllegalArgumentException(
+                        "the host is the name of a service, and the port comes from the registry; remove the port from "
+                                + request.uri());
+            }
+            String service = request.uri().getHost();
+            this.request = request;
             this.sender = sender;
+            this.view = locator.service(service);
+            this.balancer = balancers.computeIfAbsent(
+                    service, name -> view.balancer(view.options().withFilter(filter)));
         }
 
-        CompletableFuture<HttpResponse<T>> start(ServiceView view) {
-            Duration timeout = httpRequest
-                    .timeLeft()
+        CompletableFuture<HttpResponse<T>> start() {
+            Duration timeout = timeLeft()
                     .filter(left -> left.compareTo(INITIAL_TIMEOUT) < 0)
                     .orElse(INITIAL_TIMEOUT);
             detach(view.whenAvailable(timeout).whenComplete((snapshot, failure) -> {
                 if (failure == null) {
-                    sendToNext(() -> view.explain().thenAccept(this::failUnavailable));
+                    sendToNext(() -> detach(view.explain().thenAccept(this::failUnavailable)));
                 } else {
                     failUnavailable(CompletionCause.of(failure));
                 }
@@ -265,7 +264,7 @@ public final class DiscoveryHttpClient extends HttpClient {
             PickedInstance pick = balancer.startCall(instance);
             CompletableFuture<HttpResponse<T>> sent;
             try {
-                sent = sender.apply(httpRequest.forInstance(instance.instance()));
+                sent = sender.apply(requestTo(instance.instance()));
             } catch (RuntimeException invalid) {
                 pick.cancelled();
                 result.completeExceptionally(invalid);
@@ -294,58 +293,36 @@ public final class DiscoveryHttpClient extends HttpClient {
         }
 
         private void failOver(Throwable failure) {
-            boolean hasTime =
-                    httpRequest.timeLeft().filter(left -> left.toMillis() <= 0).isEmpty();
-            if (hasTime && tried.size() < MAX_ATTEMPTS && isRetryable.test(failure)) {
+            boolean hasTime = timeLeft().filter(left -> left.toMillis() <= 0).isEmpty();
+            if (hasTime && tried.size() < MAX_ATTEMPTS && isRetryable(failure)) {
                 sendToNext(() -> result.completeExceptionally(failure));
             } else {
                 result.completeExceptionally(failure);
             }
         }
-    }
 
-    /**
-     * A request whose host is the name of a service.
-     *
-     * @param startedNanos when the caller sent it, on the monotonic clock
-     */
-    private record ServiceHttpRequest(HttpRequest request, long startedNanos) {
-        /** @throws IllegalArgumentException if the URL has a port, since that comes from the registry */
-        static ServiceHttpRequest of(HttpRequest request) {
-            if (request.uri().getPort() >= 0) {
-                throw new IllegalArgumentException(
-                        "the host is the name of a service, and the port comes from the registry; remove the port from "
-                                + request.uri());
-            }
-            return new ServiceHttpRequest(request, System.nanoTime());
-        }
-
-        String service() {
-            return request.uri().getHost();
+        private boolean isRetryable(Throwable failure) {
+            // With redirects, the failed connection may be the second one, after the first request was processed.
+            boolean wasNotSent = client.followRedirects() == Redirect.NEVER
+                    && (failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException);
+            return wasNotSent || (failure instanceof IOException && retriedMethods.contains(request.method()));
         }
 
         /** Returns the rest of the timeout; empty if the request has none. */
-        Optional<Duration> timeLeft() {
+        private Optional<Duration> timeLeft() {
             return request.timeout().map(all -> all.minusNanos(System.nanoTime() - startedNanos));
         }
 
         /** Returns the request to one instance, with the rest of the timeout. */
-        HttpRequest forInstance(ServiceInstance instance) {
-            HttpRequest.Builder copy =
-                    HttpRequest.newBuilder(request, (name, value) -> true).uri(uriOf(instance));
-            timeLeft().ifPresent(copy::timeout);
-            return copy.build();
-        }
-
-        private URI uriOf(ServiceInstance instance) {
+        private HttpRequest requestTo(ServiceInstance instance) {
             URI uri = request.uri();
             String scheme = uri.getScheme();
             String address = instance.ports().containsKey(scheme) ? instance.address(scheme) : instance.address();
-            return URI.create(scheme + "://" + address + uri.getRawPath() + querySuffix(uri.getRawQuery()));
-        }
-
-        private static String querySuffix(@Nullable String query) {
-            return query == null ? "" : "?" + query;
+            String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
+            HttpRequest.Builder copy = HttpRequest.newBuilder(request, (name, value) -> true)
+                    .uri(URI.create(scheme + "://" + address + uri.getRawPath() + query));
+            timeLeft().ifPresent(copy::timeout);
+            return copy.build();
         }
     }
 }

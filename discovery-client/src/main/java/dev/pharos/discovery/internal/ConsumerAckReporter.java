@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -53,7 +52,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The fields belong to the client's event loop.
  */
 public final class ConsumerAckReporter implements AutoCloseable {
-
     private static final Duration OWN_TTL = Duration.ofSeconds(10);
 
     /** A dead follower delays drains for its TTL, so a longer lease isn't shared. */
@@ -78,24 +76,18 @@ public final class ConsumerAckReporter implements AutoCloseable {
     private static final String NO_KEY = "";
 
     private final Client client;
-
     private final ClusterChannel channel;
-
     private final SharedSessions sessions;
-
     private final long id = UUID.randomUUID().getLeastSignificantBits();
 
     /** By the prefix of the service's acknowledgements, like the next three. */
     private final Map<String, ConsumerAck> acks = new HashMap<>();
 
     private final Set<String> delayed = new HashSet<>();
-
     private final Set<String> unsent = new HashSet<>();
-
     private final Map<String, PersistentKey> keys = new HashMap<>();
 
     private final ExponentialBackoff backoff = new ExponentialBackoff(Duration.ofMillis(100), Duration.ofSeconds(1));
-
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** Null until the first service is followed. */
@@ -107,11 +99,8 @@ public final class ConsumerAckReporter implements AutoCloseable {
     private long lease;
 
     private @Nullable Reports stream;
-
     private boolean writesKeys;
-
     private boolean isPaused;
-
     private volatile boolean isClosed;
 
     public ConsumerAckReporter(Client client, SharedSessions sessions) {
@@ -138,7 +127,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
                 || before.preserved().isEmpty() != after.preserved().isEmpty()) {
             execute(() -> {
                 if (acks.replace(prefix, ackOf(after)) != null && delayed.add(prefix)) {
-                    later(DELAY_MILLIS, () -> {
+                    schedule(DELAY_MILLIS, () -> {
                         delayed.remove(prefix);
                         onChanged(prefix);
                     });
@@ -228,7 +217,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
 
     /** Keys have random names, so the session can be used again at once. */
     private static void end(SharedSessions.Use used, Collection<PersistentKey> itsKeys) {
-        itsKeys.forEach(PersistentKey::closeAsync);
+        itsKeys.forEach(key -> detach(key.closeAsync()));
         used.end(CompletableFuture.completedFuture(null));
     }
 
@@ -244,7 +233,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
         ConsumerAck ack = writesKeys ? acks.get(prefix) : null;
         PersistentKey key = keys.get(prefix);
         if (ack == null) {
-            Optional.ofNullable(keys.remove(prefix)).ifPresent(PersistentKey::closeAsync);
+            Optional.ofNullable(keys.remove(prefix)).ifPresent(unused -> detach(unused.closeAsync()));
         } else if (key != null) {
             key.update(ack.encode());
         } else {
@@ -278,12 +267,10 @@ public final class ConsumerAckReporter implements AutoCloseable {
 
     /** One stream, with one unanswered request at most. */
     private final class Reports implements StreamListener<FollowResponse> {
-
         private final RequestStream<FollowRequest> requests =
                 channel.open(FollowersGrpc.getFollowMethod(), this, LeaderRequirement.REQUIRED);
 
         private long sentLease;
-
         private boolean isAwaiting;
 
         void sendUnsent() {
@@ -320,7 +307,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
                 isAwaiting = false;
                 backoff.reset();
                 if (writesKeys) {
-                    later(TAKE_OVER_MILLIS, () -> setWritesKeys(writesKeys && stream != this));
+                    schedule(TAKE_OVER_MILLIS, () -> setWritesKeys(writesKeys && stream != this));
                 }
                 send();
             });
@@ -352,14 +339,14 @@ public final class ConsumerAckReporter implements AutoCloseable {
         setWritesKeys(writesKeys || isRefused);
         long millis =
                 isRefused ? RETRY_AFTER_REFUSAL_MILLIS : backoff.nextDelay().toMillis() + 1;
-        later(millis + ThreadLocalRandom.current().nextLong(millis), () -> {
+        schedule(millis + ThreadLocalRandom.current().nextLong(millis), () -> {
             isPaused = false;
             send();
         });
     }
 
-    private void later(long millis, Runnable task) {
-        Future<?> unused = channel.eventLoop().schedule(() -> execute(task), millis, TimeUnit.MILLISECONDS);
+    private void schedule(long millis, Runnable task) {
+        detach(channel.eventLoop().schedule(() -> execute(task), millis, TimeUnit.MILLISECONDS));
     }
 
     /** Stops following all services. Waits a moment until the member knows that. */

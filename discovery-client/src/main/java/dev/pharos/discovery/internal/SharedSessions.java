@@ -2,6 +2,7 @@ package dev.pharos.discovery.internal;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
@@ -15,13 +16,13 @@ import java.util.concurrent.CompletableFuture;
 
 /** Gives all parts of a program that need the same TTL the same session, so that it renews one lease. Thread-safe. */
 public final class SharedSessions {
-
     /** With authentication, each write and each renewal checks all keys of the lease. */
     private static final int MAX_KEYS = 1000;
 
     private final Client client;
 
-    /** Guarded by {@code this}, with their contents. */
+    /** The same monitor guards the fields of the elements. */
+    @GuardedBy("this")
     private final List<Shared> open = new ArrayList<>();
 
     private static final class Shared {
@@ -47,16 +48,14 @@ public final class SharedSessions {
                 .filter(each ->
                         each.session.ttl().equals(ttl) && each.keys.size() < MAX_KEYS && !each.keys.contains(key))
                 .findFirst()
-                .orElseGet(() -> openSession(ttl));
+                .orElse(null);
+        if (shared == null) {
+            shared = new Shared(Session.openResuming(client, ttl));
+            open.add(shared);
+        }
         shared.keys.add(key);
         shared.users++;
         return new Use(shared, key);
-    }
-
-    private Shared openSession(Duration ttl) {
-        Shared shared = new Shared(Session.openResuming(client, ttl));
-        open.add(shared);
-        return shared;
     }
 
     /** Returns the shortest TTL that is in use, apart from by this key. */
@@ -69,9 +68,7 @@ public final class SharedSessions {
 
     /** One use of a session, to be ended once. */
     public final class Use {
-
         private final Shared shared;
-
         private final String key;
 
         private Use(Shared shared, String key) {

@@ -1,13 +1,8 @@
 package dev.pharos.discovery.metrics;
 
-import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import dev.pharos.client.model.Subscription;
-import dev.pharos.discovery.metrics.ServiceGauges.ServiceGauge;
-import java.util.Map;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -16,41 +11,29 @@ import java.util.function.Supplier;
  * {@code pharos.discovery.age.orders}. A program needs one. Thread-safe.
  */
 public final class DropwizardDiscoveryMetrics implements DiscoveryMetrics {
-    private final MetricRegistry registry;
-    private final Map<String, MeterMap<Counter>> counters = new ConcurrentHashMap<>();
-    private final Map<String, ServiceGauges> gauges = new ConcurrentHashMap<>();
+    private final ServiceMeters meters;
 
     public DropwizardDiscoveryMetrics(MetricRegistry registry) {
-        this.registry = registry;
+        this.meters = new ServiceMeters(
+                (meter, service) -> registry.counter(meter.metricName() + "." + service)::inc,
+                (gauge, service, views) -> {
+                    Gauge<Double> value = () -> gauge.value(views);
+                    registry.gauge(gauge.metricName + "." + service, () -> value);
+                });
     }
 
     @Override
     public void add(DiscoveryMeter meter, String service, int delta) {
-        counters(service).get(meter).inc(delta);
-    }
-
-    private MeterMap<Counter> counters(String service) {
-        return counters.computeIfAbsent(
-                service, first -> new MeterMap<>(meter -> registry.counter(meter.metricName() + "." + service)));
+        meters.add(meter, service, delta);
     }
 
     @Override
     public Subscription addService(String service, Supplier<ServiceStats> stats) {
-        counters(service);
-        return gauges.computeIfAbsent(service, this::registerGauges).addView(stats);
-    }
-
-    private ServiceGauges registerGauges(String service) {
-        ServiceGauges serviceGauges = new ServiceGauges();
-        for (ServiceGauge serviceGauge : ServiceGauge.values()) {
-            Gauge<Double> gauge = () -> serviceGauges.value(serviceGauge);
-            registry.gauge(serviceGauge.metricName() + "." + service, () -> gauge);
-        }
-        return serviceGauges;
+        return meters.addService(service, stats);
     }
 
     @Override
     public String toString() {
-        return "DropwizardDiscoveryMetrics of " + new TreeSet<>(counters.keySet());
+        return "DropwizardDiscoveryMetrics of " + meters;
     }
 }

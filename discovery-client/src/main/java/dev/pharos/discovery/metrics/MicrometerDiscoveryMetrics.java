@@ -1,14 +1,11 @@
 package dev.pharos.discovery.metrics;
 
 import dev.pharos.client.model.Subscription;
-import dev.pharos.discovery.metrics.ServiceGauges.ServiceGauge;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.Map;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -17,24 +14,18 @@ import java.util.function.Supplier;
  * one's meters. Thread-safe.
  */
 public final class MicrometerDiscoveryMetrics implements DiscoveryMetrics {
-    private final MeterRegistry registry;
-    private final Map<String, MeterMap<LongAdder>> counters = new ConcurrentHashMap<>();
-    private final Map<String, ServiceGauges> gauges = new ConcurrentHashMap<>();
+    private final ServiceMeters meters;
 
     public MicrometerDiscoveryMetrics(MeterRegistry registry) {
-        this.registry = registry;
+        this.meters = new ServiceMeters(
+                (meter, service) -> register(registry, meter, service),
+                (gauge, service, views) -> Gauge.builder(gauge.metricName, views, gauge::value)
+                        .tag("service", service)
+                        .baseUnit(gauge.unit)
+                        .register(registry));
     }
 
-    @Override
-    public void add(DiscoveryMeter meter, String service, int delta) {
-        counters(service).get(meter).add(delta);
-    }
-
-    private MeterMap<LongAdder> counters(String service) {
-        return counters.computeIfAbsent(service, first -> new MeterMap<>(meter -> register(meter, service)));
-    }
-
-    private LongAdder register(DiscoveryMeter meter, String service) {
+    private static IntConsumer register(MeterRegistry registry, DiscoveryMeter meter, String service) {
         LongAdder value = new LongAdder();
         switch (meter.type()) {
             case COUNTER ->
@@ -46,28 +37,21 @@ public final class MicrometerDiscoveryMetrics implements DiscoveryMetrics {
                         .tag("service", service)
                         .register(registry);
         }
-        return value;
+        return value::add;
+    }
+
+    @Override
+    public void add(DiscoveryMeter meter, String service, int delta) {
+        meters.add(meter, service, delta);
     }
 
     @Override
     public Subscription addService(String service, Supplier<ServiceStats> stats) {
-        counters(service);
-        return gauges.computeIfAbsent(service, this::registerGauges).addView(stats);
-    }
-
-    private ServiceGauges registerGauges(String service) {
-        ServiceGauges serviceGauges = new ServiceGauges();
-        for (ServiceGauge gauge : ServiceGauge.values()) {
-            Gauge.builder(gauge.metricName(), serviceGauges, source -> source.value(gauge))
-                    .tag("service", service)
-                    .baseUnit(gauge.unit())
-                    .register(registry);
-        }
-        return serviceGauges;
+        return meters.addService(service, stats);
     }
 
     @Override
     public String toString() {
-        return "MicrometerDiscoveryMetrics of " + new TreeSet<>(counters.keySet());
+        return "MicrometerDiscoveryMetrics of " + meters;
     }
 }

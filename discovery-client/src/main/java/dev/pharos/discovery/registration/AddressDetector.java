@@ -58,7 +58,11 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
      * @param port empty if the request has ports, or none was detected
      * @param problem why clients can't reach this program there; empty if they can, as far as is known
      */
-    record DetectedAddress(String host, Optional<Integer> port, String problem) {}
+    record DetectedAddress(String host, Optional<Integer> port, String problem) {
+        DetectedAddress(String host, String problem) {
+            this(host, Optional.empty(), problem);
+        }
+    }
 
     static AddressDetector of(List<Endpoint> registry) {
         return new AddressDetector(
@@ -72,13 +76,13 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
             return detectPort(request, host);
         }
         if (request.host().isPresent() || request.ports().isEmpty()) {
-            return new DetectedAddress(host, Optional.empty(), "");
+            return new DetectedAddress(host, "");
         }
         int port = request.ports().values().iterator().next();
         try {
             return detectHost(host, sockets.onPort(port));
         } catch (IOException unavailable) {
-            return new DetectedAddress(host, Optional.empty(), "");
+            return new DetectedAddress(host, "");
         }
     }
 
@@ -88,15 +92,15 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
                 .anyMatch(socket -> socket.address().isAnyLocalAddress()
                         || socket.address().getHostAddress().equals(defaultHost));
         if (open.isEmpty() || hasDefault) {
-            return new DetectedAddress(defaultHost, Optional.empty(), "");
+            return new DetectedAddress(defaultHost, "");
         }
         Optional<ListeningSocket> reachable = open.stream()
                 .filter(socket -> !socket.isLoopback())
                 .findFirst()
                 .or(() -> open.stream().findFirst().filter(local -> AdvertisedAddress.isRegistryLocal(registry)));
         return reachable
-                .map(socket -> new DetectedAddress(socket.address().getHostAddress(), Optional.empty(), ""))
-                .orElseGet(() -> new DetectedAddress(defaultHost, Optional.empty(), loopbackOnlyProblem(open)));
+                .map(socket -> new DetectedAddress(socket.address().getHostAddress(), ""))
+                .orElseGet(() -> new DetectedAddress(defaultHost, loopbackOnlyProblem(open)));
     }
 
     private static String loopbackOnlyProblem(List<ListeningSocket> open) {
@@ -127,7 +131,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
             String problem = setting.get() + " names the port " + configuredPort.get()
                     + ", but this program does not listen there yet" + otherPorts + "; start its server, or "
                     + advice(request);
-            return new DetectedAddress(host, Optional.empty(), problem);
+            return new DetectedAddress(host, problem);
         }
         return choosePort(request, host, matching);
     }
@@ -152,11 +156,10 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
         }
         if (!ports.isEmpty()) {
             String problem = "this program listens at several ports, " + ports + "; " + advice(request);
-            return new DetectedAddress(host, Optional.empty(), problem);
+            return new DetectedAddress(host, problem);
         }
         return new DetectedAddress(
                 host,
-                Optional.empty(),
                 own.isEmpty()
                         ? "this program does not listen at a port yet; start its server"
                         : loopbackOnlyProblem(own));
@@ -171,7 +174,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
                 request,
                 executor,
                 isAccepted,
-                new DetectedAddress("", Optional.empty(), ""),
+                new DetectedAddress("", ""),
                 new ExponentialBackoff(INITIAL_DELAY, MAX_DELAY));
     }
 

@@ -2,6 +2,7 @@ package dev.pharos.discovery.registration;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Get;
@@ -51,7 +52,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -63,7 +63,21 @@ import java.util.function.UnaryOperator;
  * <p><b>Limit.</b> Consumers notice the death of a program one TTL after its last keep-alive. An instance registered
  * without a port gets no calls until the port is detected; {@link #problem} says what is missing.
  *
- * <p>Thread-safe: guarded by this object's monitor.
+ * <p><b>Design.</b> A {@link PersistentKey} keeps the record in the registry, with a session that the registrations of
+ * a client share. The record combines the status that the program set, the health from its checks, and whether the port
+ * is known; the worst counts. The {@link #state} is derived from the key and the session whenever it is needed:
+ *
+ * <pre>
+ *   PENDING --written--&gt; REGISTERED --no server answers--&gt; UNCERTAIN --lease expired--&gt; LOST
+ *                           ^  ^                              |                            |
+ *                           |  +----------- renewed ----------+                            |
+ *                           +---------------- new lease, written again --------------------+
+ * </pre>
+ *
+ * <p>Without a port, {@code NO_PORT} takes the place of {@code REGISTERED}. While the registry refuses a write or a
+ * lease, {@code REFUSED} takes the place of any state.
+ *
+ * <p>Thread-safe. Listeners run on callback threads.
  */
 public final class Registration implements HealthPublisher, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Registration.class.getName());
@@ -76,11 +90,10 @@ public final class Registration implements HealthPublisher, AutoCloseable {
 
     private final Client client;
     private final RegistryAccess access;
+    private final String label;
     private final String keyName;
     private final SharedSessions.Use sessionUse;
-
     private final Session session;
-
     private final Subscription sessionSubscription;
     private final PersistentKey key;
     private final String ackPrefix;
@@ -91,16 +104,25 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     private final Optional<HealthMonitor> monitor;
     private final List<Consumer<RegistrationState>> listeners = new CopyOnWriteArrayList<>();
 
+    @GuardedBy("this")
     private final PublishedInstance published;
 
     /** Completes when the port is known, or none is needed. */
     private final CompletableFuture<Void> portKnown = new CompletableFuture<>();
 
+    @GuardedBy("this")
     private Subscription leaseSubscription = () -> {};
 
+    @GuardedBy("this")
     private boolean wasRegistered;
+
+    @GuardedBy("this")
     private boolean isRegistered;
+
+    @GuardedBy("this")
     private boolean closed;
+
+    /** Owned by the tasks of {@link #callbacks}. */
     private RegistrationState notifiedState = RegistrationState.PENDING;
 
     private Registration(
@@ -113,6 +135,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         ServiceInstance instance = DiscoveryJsonCodec.requireReadable(request.instance(address.host(), Instant.now()));
         boolean isChecked = !request.options().checks().isEmpty();
         this.client = client;
+        this.label = instance.service() + "/" + instance.id();
         this.access = new RegistryAccess(client);
         this.published = new PublishedInstance(instance, isChecked, request.isPortWanted() ? address.problem() : "");
         this.drainTimeout = request.options().drainTimeout();
@@ -183,7 +206,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             update(current -> current.withAddress(
                     address.host(),
                     Map.of(RegistrationRequest.MAIN_PORT, address.port().get())));
-        } else if (published.setPortProblem(address.problem())) {
+        } else if (!published.portProblem.equals(address.problem())) {
+            published.portProblem = address.problem();
             warn(address.problem());
             write();
         }
@@ -192,18 +216,18 @@ public final class Registration implements HealthPublisher, AutoCloseable {
 
     private void warn(String problem) {
         if (!problem.isEmpty()) {
-            LOG.log(System.Logger.Level.WARNING, "{0} cannot be called: {1}", published.label(), problem);
+            LOG.log(System.Logger.Level.WARNING, "{0} cannot be called: {1}", label, problem);
         }
     }
 
     /** Returns the latest description of the instance. */
     public synchronized ServiceInstance instance() {
-        return published.instance();
+        return published.instance;
     }
 
     /** Returns whether the health checks keep calls away from the instance. */
     public synchronized boolean isFailing() {
-        return published.isFailing();
+        return published.health == InstanceStatus.FAILING;
     }
 
     public synchronized RegistrationState state() {
@@ -251,15 +275,14 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             DiscoveryException cause = Futures.awaitInterruptibly(diagnose());
             throw new DiscoveryException(
                     cause.reason(),
-                    "waited " + timeout.toMillis() + " ms for " + published.label() + " to be registered: "
-                            + cause.getMessage(),
+                    "waited " + timeout.toMillis() + " ms for " + label + " to be registered: " + cause.getMessage(),
                     cause);
         }
     }
 
     private synchronized void requireOpen() {
         if (closed) {
-            throw new IllegalStateException("the registration is closed: " + published.label());
+            throw new IllegalStateException("the registration is closed: " + label);
         }
     }
 
@@ -300,14 +323,14 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      * Changes the description of the instance. Consumers see either the old or the new one, and no gap between them.
      */
     public synchronized void update(UnaryOperator<ServiceInstance> change) {
-        ServiceInstance current = published.instance();
+        ServiceInstance current = published.instance;
         ServiceInstance next = DiscoveryJsonCodec.requireReadable(change.apply(current));
         if (!next.service().equals(current.service()) || !next.id().equals(current.id())) {
             throw new IllegalArgumentException(
-                    "service and id of an instance cannot change; register another one: " + published.label());
+                    "service and id of an instance cannot change; register another one: " + label);
         }
         requireOpen();
-        published.setInstance(next);
+        published.instance = next;
         write();
         if (!published.isMissingPort() && portKnown.complete(null)) {
             notifyListeners();
@@ -330,6 +353,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         }
     }
 
+    @GuardedBy("this")
     private void write() {
         key.update(published.encode());
     }
@@ -400,7 +424,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             if (closed) {
                 return;
             }
-            published.setInstance(published.instance().withStatus(InstanceStatus.DRAINING));
+            published.instance = published.instance.withStatus(InstanceStatus.DRAINING);
             write();
             closed = true;
             leaseSubscription.close();
@@ -431,16 +455,10 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         String cause =
                 written.isDone() ? "its session has ended" : diagnose().join().getMessage();
         if (written.isDone() && !written.isCompletedExceptionally()) {
-            CompletableFuture<Void> acknowledged = ConsumerAckWaiter.whenAcked(
-                    written.join(),
-                    client,
-                    ackPrefix,
-                    () -> mode == DrainMode.KNOWN_CONSUMERS_ONLY
-                            ? CompletableFuture.completedFuture(false)
-                            : access.isWatched(keyName, drainTimeout));
+            CompletableFuture<Void> acknowledged = new ConsumerAckWaiter(written.join(), mode).start();
             // Callers in other sites get the whole time.
-            CompletableFuture<Void> isSafe = ConsumerAckWaiter.isExported(client, settingsKey)
-                    .thenCompose(isExported -> isExported ? new CompletableFuture<>() : acknowledged);
+            CompletableFuture<Void> isSafe =
+                    isExported().thenCompose(isExported -> isExported ? new CompletableFuture<>() : acknowledged);
             Futures.awaitCompletion(isSafe, drainTimeout);
             acknowledged.cancel(false);
         } else {
@@ -448,18 +466,30 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                     System.Logger.Level.WARNING,
                     "{0} stops without notice, and may get calls until its lease expires;"
                             + " could not write its status: {1}",
-                    published.label(),
+                    label,
                     cause);
         }
+    }
+
+    /** Completes with whether other sites may call the service. Their callers can't acknowledge. Never fails. */
+    private CompletableFuture<Boolean> isExported() {
+        return client.kv()
+                .async()
+                .get(Get.key(settingsKey))
+                .thenApply(found -> found.first()
+                        .map(pair -> FailoverPolicy.of(DiscoveryJsonCodec.decodeSettings(pair.value())))
+                        .filter(FailoverPolicy::isExported)
+                        .isPresent())
+                .exceptionally(unknown -> false);
     }
 
     /** Returns the state, with the reason if there is a problem. */
     @Override
     public synchronized String toString() {
         String reason = problem().isEmpty() ? "" : " (" + problem() + ")";
-        ServiceInstance instance = published.instance();
+        ServiceInstance instance = published.instance;
         String address = instance.ports().isEmpty() ? instance.host() : instance.address();
-        return "Registration of " + published.label() + " at " + address + ": " + state() + reason;
+        return "Registration of " + label + " at " + address + ": " + state() + reason;
     }
 
     /** Counts a registration by its state in {@link DiscoveryMetrics}. */
@@ -491,7 +521,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
 
     /**
      * The instance as it is written to the registry: combines the status that the program set, the health that checks
-     * determined, and whether the port is known. The worst one counts. Guarded by the {@link Registration}.
+     * determined, and whether the port is known. The worst one counts. Not thread-safe.
      */
     private static final class PublishedInstance {
         private static final String NOT_CHECKED = "not checked yet";
@@ -514,14 +544,6 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             }
         }
 
-        ServiceInstance instance() {
-            return instance;
-        }
-
-        void setInstance(ServiceInstance next) {
-            instance = next;
-        }
-
         /** Returns whether the change must be written: not if only the reason changed. */
         boolean setHealth(InstanceStatus status, String reason) {
             if (health == status && !healthReason.equals(NOT_CHECKED)) {
@@ -530,17 +552,6 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             health = status;
             healthReason = reason;
             return true;
-        }
-
-        boolean isFailing() {
-            return health == InstanceStatus.FAILING;
-        }
-
-        /** Returns whether the problem changed. */
-        boolean setPortProblem(String problem) {
-            boolean isNew = !portProblem.equals(problem);
-            portProblem = problem;
-            return isNew;
         }
 
         /** Whether a port is needed, but not known yet. */
@@ -565,52 +576,28 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                             : published.withAttributes(
                                     published.attributes().with(InstanceAttributes.HEALTH, problem())));
         }
-
-        String label() {
-            return instance.service() + "/" + instance.id();
-        }
     }
 
     /**
      * Watches the acknowledgements of a service's consumers until all have processed a revision. Called by one thread
      * at a time.
      */
-    private static final class ConsumerAckWaiter implements WatchListener {
+    private final class ConsumerAckWaiter implements WatchListener {
         private final long revision;
-        private final String prefix;
-        private final Supplier<CompletableFuture<Boolean>> mayHaveOthers;
+        private final DrainMode mode;
         private final Map<Bytes, Long> acknowledged = new ConcurrentHashMap<>();
         private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-        private ConsumerAckWaiter(long revision, String prefix, Supplier<CompletableFuture<Boolean>> mayHaveOthers) {
+        ConsumerAckWaiter(long revision, DrainMode mode) {
             this.revision = revision;
-            this.prefix = prefix;
-            this.mayHaveOthers = mayHaveOthers;
+            this.mode = mode;
         }
 
-        /**
-         * Completes when all consumers have acknowledged the revision. Cancel the future to stop watching.
-         *
-         * @param mayHaveOthers is asked if no consumer acknowledges: whether there may be some that only read
-         */
-        static CompletableFuture<Void> whenAcked(
-                long revision, Client client, String prefix, Supplier<CompletableFuture<Boolean>> mayHaveOthers) {
-            ConsumerAckWaiter waiter = new ConsumerAckWaiter(revision, prefix, mayHaveOthers);
-            Watcher watcher = client.watchAsync(WatchOptions.prefix(prefix).withInitialState(), waiter);
-            detach(waiter.done.whenComplete((all, failure) -> watcher.close()));
-            return waiter.done;
-        }
-
-        /** Completes with whether other sites may call the service. Their callers can't acknowledge. Never fails. */
-        static CompletableFuture<Boolean> isExported(Client client, String settingsKey) {
-            return client.kv()
-                    .async()
-                    .get(Get.key(settingsKey))
-                    .thenApply(found -> found.first()
-                            .map(pair -> FailoverPolicy.of(DiscoveryJsonCodec.decodeSettings(pair.value())))
-                            .filter(FailoverPolicy::isExported)
-                            .isPresent())
-                    .exceptionally(unknown -> false);
+        /** Completes when all consumers have acknowledged the revision. Cancel the future to stop watching. */
+        CompletableFuture<Void> start() {
+            Watcher watcher = client.watchAsync(WatchOptions.prefix(ackPrefix).withInitialState(), this);
+            detach(done.whenComplete((all, failure) -> watcher.close()));
+            return done;
         }
 
         @Override
@@ -619,7 +606,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 acknowledged.clear();
             }
             for (WatchEvent event : batch.events()) {
-                if (event.isPut() && !DiscoveryKeys.isFenceKey(prefix, event.key())) {
+                if (event.isPut() && !DiscoveryKeys.isFenceKey(ackPrefix, event.key())) {
                     acknowledged.put(
                             event.key(),
                             ConsumerAck.parse(event.keyValue().value().toUtf8()).revision());
@@ -627,9 +614,10 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                     acknowledged.remove(event.key());
                 }
             }
-            if (acknowledged.isEmpty()) {
-                detach(mayHaveOthers.get().thenAccept(isPossible -> {
-                    if (!isPossible && acknowledged.isEmpty()) {
+            if (acknowledged.isEmpty() && mode == DrainMode.WAIT_FOR_UNKNOWN_CONSUMERS) {
+                // There may be consumers that only read.
+                detach(access.isWatched(keyName, drainTimeout).thenAccept(isWatched -> {
+                    if (!isWatched && acknowledged.isEmpty()) {
                         done.complete(null);
                     }
                 }));

@@ -1,6 +1,6 @@
 package dev.pharos.discovery.registration;
 
-/** The state of a {@link Registration}; the package page has the state diagram. */
+/** The state of a {@link Registration}, which has the state diagram. */
 public enum RegistrationState {
     /** Not registered yet: no server was reached, or another program has the same id. */
     PENDING,

@@ -116,7 +116,8 @@ public final class PharosAutoConfiguration {
     ConfigRefresher pharosConfigRefresher(
             ConfigurableApplicationContext context, ObjectProvider<ImportedConfig> config) {
         OwnHealth own = new OwnHealth(context);
-        return new ConfigRefresher(context, Optional.ofNullable(config.getIfAvailable()), own::instance, own::illness);
+        return new ConfigRefresher(
+                context, Optional.ofNullable(config.getIfAvailable()), own::instance, own::healthProblem);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -40,6 +40,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.util.StringUtils;
 
 /**
@@ -152,24 +153,20 @@ public final class PharosDiscoveryAutoConfiguration {
         public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
             if (environment.getProperty("pharos.enabled", Boolean.class, true)
                     && environment.getProperty("pharos.discovery.enabled", Boolean.class, true)) {
-                environment
-                        .getPropertySources()
-                        .addLast(new MapPropertySource(
-                                "pharosDefaults",
-                                Map.of(
-                                        // The cache would keep calling an instance for 35 seconds after it has drained.
-                                        "spring.cloud.loadbalancer.cache.enabled",
-                                        false,
-                                        // It only warns that there is no cache.
-                                        "logging.level." + ServiceInstanceListSupplierBuilder.class.getName(),
-                                        "error",
-                                        // The query would make every application watch all services.
-                                        "spring.cloud.discovery.client.health-indicator.use-services-query",
-                                        false)));
+                MutablePropertySources sources = environment.getPropertySources();
+                Map<String, Object> defaults = Map.of(
+                        // The cache would keep calling an instance for 35 seconds after it has drained.
+                        "spring.cloud.loadbalancer.cache.enabled",
+                        false,
+                        // It only warns that there is no cache.
+                        "logging.level." + ServiceInstanceListSupplierBuilder.class.getName(),
+                        "error",
+                        // The query would make every application watch all services.
+                        "spring.cloud.discovery.client.health-indicator.use-services-query",
+                        false);
+                sources.addLast(new MapPropertySource("pharosDefaults", defaults));
                 if (environment.getProperty("pharos.discovery.register", Boolean.class, true)) {
-                    environment
-                            .getPropertySources()
-                            .addLast(new MapPropertySource("pharosMark", OtherRegistries.MARKING_PROPERTIES));
+                    sources.addLast(new MapPropertySource("pharosMark", OtherRegistries.MARKING_PROPERTIES));
                 }
             }
         }

@@ -58,7 +58,7 @@ public final class DistributedAtomicValue<T> {
     private static final System.Logger LOG = System.getLogger(DistributedAtomicValue.class.getName());
 
     private final OptimisticKey key;
-    private final UpdateBatcher batcher;
+    private final UpdateBatcher batcher = new UpdateBatcher();
     private final Function<? super T, Bytes> encoder;
     private final Function<Bytes, ? extends T> decoder;
 
@@ -71,7 +71,6 @@ public final class DistributedAtomicValue<T> {
     public DistributedAtomicValue(
             Client client, String key, Function<? super T, Bytes> encoder, Function<Bytes, ? extends T> decoder) {
         this.key = new OptimisticKey(client, Bytes.fromUtf8(key));
-        this.batcher = new UpdateBatcher(this.key);
         this.encoder = encoder;
         this.decoder = decoder;
     }
@@ -197,16 +196,37 @@ public final class DistributedAtomicValue<T> {
      * watch, that is logged.
      */
     public Subscription addListener(Consumer<Optional<VersionedValue<T>>> listener) {
-        return watch(new SingleKeyListener(
+        return watch(
                 pair -> listener.accept(toValue(pair)),
                 reason -> LOG.log(
                         System.Logger.Level.WARNING,
                         "the servers ended the watch of " + key.key() + "; its listener gets no more changes",
-                        reason)));
+                        reason));
     }
 
-    private Subscription watch(SingleKeyListener keyListener) {
-        return key.client().watchAsync(WatchOptions.key(key.key()).withInitialState(), keyListener)::close;
+    /**
+     * Reports the current pair of the key and each later one.
+     *
+     * @param onEnd called with the reason if the servers end the watch
+     */
+    private Subscription watch(Consumer<Optional<KeyValue>> listener, Consumer<CallFailedException> onEnd) {
+        WatchListener events = new WatchListener() {
+            @Override
+            public void onEvents(WatchBatch batch) {
+                if (batch.origin() == Origin.SNAPSHOT && batch.events().isEmpty()) {
+                    listener.accept(Optional.empty());
+                }
+                for (WatchEvent event : batch.events()) {
+                    listener.accept(event.isPut() ? Optional.of(event.keyValue()) : Optional.empty());
+                }
+            }
+
+            @Override
+            public void onEnd(CallFailedException reason) {
+                onEnd.accept(reason);
+            }
+        };
+        return key.client().watchAsync(WatchOptions.key(key.key()).withInitialState(), events)::close;
     }
 
     private Optional<VersionedValue<T>> toValue(Optional<KeyValue> pair) {
@@ -236,7 +256,7 @@ public final class DistributedAtomicValue<T> {
     public CompletableFuture<Optional<VersionedValue<T>>> awaitValueAsync(
             Predicate<Optional<VersionedValue<T>>> condition) {
         CompletableFuture<Optional<VersionedValue<T>>> result = new CompletableFuture<>();
-        SingleKeyListener keyListener = new SingleKeyListener(
+        Subscription subscription = watch(
                 pair -> {
                     try {
                         Optional<VersionedValue<T>> value = toValue(pair);
@@ -248,7 +268,6 @@ public final class DistributedAtomicValue<T> {
                     }
                 },
                 result::completeExceptionally);
-        Subscription subscription = watch(keyListener);
         detach(result.whenComplete((value, failure) -> subscription.close()));
         return result;
     }
@@ -262,19 +281,14 @@ public final class DistributedAtomicValue<T> {
      * Combines concurrent changes of one key by this program. Changes that arrive while a write is under way are
      * applied together by the next write, so threads of one program don't conflict with each other. Thread-safe.
      */
-    private static final class UpdateBatcher {
+    private final class UpdateBatcher {
         private static final int MAX_PENDING = 100_000;
 
         /** The sum of a full batch then stays below 2^61, as members require. */
         private static final long MAX_ADDEND = 1L << 44;
 
-        private final OptimisticKey key;
         private List<PendingUpdate> pending = new ArrayList<>();
         private boolean writing;
-
-        UpdateBatcher(OptimisticKey key) {
-            this.key = key;
-        }
 
         /** Completes with the new value. Fails with whatever the change throws; it changes nothing then. */
         CompletableFuture<Optional<Bytes>> apply(UnaryOperator<Optional<Bytes>> transform) {
@@ -302,7 +316,7 @@ public final class DistributedAtomicValue<T> {
         private void writeNext() {
             List<PendingUpdate> batch = takePending();
             if (!batch.isEmpty()) {
-                OptimisticUpdate write = new OptimisticUpdate(key, value -> applyAll(batch, value));
+                OptimisticUpdate write = new OptimisticUpdate(value -> applyAll(batch, value));
                 long sum = batch.stream().allMatch(PendingUpdate::isAddition)
                         ? batch.stream().mapToLong(update -> update.addend).sum()
                         : 0;
@@ -375,47 +389,21 @@ public final class DistributedAtomicValue<T> {
     }
 
     /**
-     * Watch listener that reports the current value of one key and each later one.
-     *
-     * @param onEnd called with the reason if the servers end the watch
-     */
-    private record SingleKeyListener(Consumer<Optional<KeyValue>> listener, Consumer<CallFailedException> onEnd)
-            implements WatchListener {
-        @Override
-        public void onEvents(WatchBatch batch) {
-            if (batch.origin() == Origin.SNAPSHOT && batch.events().isEmpty()) {
-                listener.accept(Optional.empty());
-            }
-            for (WatchEvent event : batch.events()) {
-                listener.accept(event.isPut() ? Optional.of(event.keyValue()) : Optional.empty());
-            }
-        }
-
-        @Override
-        public void onEnd(CallFailedException reason) {
-            onEnd.accept(reason);
-        }
-    }
-
-    /**
      * Applies one change to an {@link OptimisticKey}, and repeats it until no other client writes in between. After a
      * few attempts it takes its {@link FairTurn}. One attempt is under way at a time.
      */
-    private static final class OptimisticUpdate {
+    private final class OptimisticUpdate {
         private static final int MAX_ATTEMPTS = 100;
         private static final Duration MAX_DELAY = Duration.ofMillis(100);
 
-        private final OptimisticKey key;
         private final UnaryOperator<Optional<Bytes>> transform;
         private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
-        private final FairTurn turn;
+        private final FairTurn turn = new FairTurn(key.client());
         private int attempts;
         private boolean isAdditionRefused;
 
-        OptimisticUpdate(OptimisticKey key, UnaryOperator<Optional<Bytes>> transform) {
-            this.key = key;
+        OptimisticUpdate(UnaryOperator<Optional<Bytes>> transform) {
             this.transform = transform;
-            this.turn = new FairTurn(key.client());
         }
 
         /** Fails with {@link WriteConflictException} if clients that ignore turns were faster at every attempt. */

@@ -31,7 +31,7 @@ final class OptimisticKey {
     private final Client client;
     private final RetryingCommitter committer;
     private final Bytes key;
-    private @Nullable ReadValue latest;
+    private volatile @Nullable ReadValue latest;
 
     OptimisticKey(Client client, Bytes key) {
         if (key.isEmpty()) {
@@ -75,14 +75,10 @@ final class OptimisticKey {
 
     /** The last known value if it is recent, and otherwise a new read. It is good enough for a first attempt. */
     CompletableFuture<ReadValue> readCached() {
-        ReadValue recent = latest();
+        ReadValue recent = latest;
         return recent != null && System.nanoTime() - recent.readAtNanos() < RECENT_NANOS
                 ? CompletableFuture.completedFuture(recent)
                 : read();
-    }
-
-    private synchronized @Nullable ReadValue latest() {
-        return latest;
     }
 
     private synchronized ReadValue remember(ReadValue readValue) {

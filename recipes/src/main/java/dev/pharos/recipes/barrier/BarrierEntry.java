@@ -158,6 +158,6 @@ final class BarrierEntry {
 
     /** Gives up in any case. */
     void cancel() {
-        detach(leaveIfIncomplete().thenAccept(inside -> participant().ifPresent(BarrierParticipant::leave)));
+        detach(leaveIfIncomplete().thenAccept(inside -> participant().ifPresent(own -> detach(own.leave()))));
     }
 }

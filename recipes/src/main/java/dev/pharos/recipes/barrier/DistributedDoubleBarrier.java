@@ -147,10 +147,6 @@ public final class DistributedDoubleBarrier {
         }
     }
 
-    private synchronized boolean isInside() {
-        return openedAt != null;
-    }
-
     private synchronized void setOutside(BarrierEntry entry) {
         if (current == entry) {
             current = null;
@@ -184,47 +180,40 @@ public final class DistributedDoubleBarrier {
             throw new IllegalStateException("this participant is not inside " + group.key());
         }
         openedAt = null;
-        CompletableFuture<Void> exited = BarrierExit.start(entry.self(), opened);
+        CompletableFuture<Void> exited = new BarrierExit(entry.self(), opened).start();
         detach(exited.whenComplete((ignored, failure) -> setOutside(entry)));
         return exited;
     }
 
     @Override
-    public String toString() {
-        return "DistributedDoubleBarrier[" + group.key() + ", " + (isInside() ? "inside" : "outside") + "]";
+    public synchronized String toString() {
+        return "DistributedDoubleBarrier[" + group.key() + ", " + (openedAt != null ? "inside" : "outside") + "]";
     }
 
     /**
      * Leaves a double barrier. The first participant stays until all others have left, and they wait for it. One step
      * is under way at a time.
      */
-    private static final class BarrierExit {
-        private final BarrierGroup group;
+    private final class BarrierExit {
         private final BarrierParticipant self;
         private final long opened;
         private final AsyncStepRunner<Void> runner = new AsyncStepRunner<>();
 
-        private BarrierExit(BarrierParticipant self, long opened) {
-            this.group = self.group();
+        /** @param opened revision at which the barrier opened */
+        BarrierExit(BarrierParticipant self, long opened) {
             this.self = self;
             this.opened = opened;
         }
 
-        /**
-         * Completes when all participants have left. If the future is cancelled, this participant has left, but doesn't
-         * wait for the others.
-         *
-         * @param opened revision at which the barrier opened
-         */
-        static CompletableFuture<Void> start(BarrierParticipant self, long opened) {
-            BarrierExit exit = new BarrierExit(self, opened);
-            exit.readParticipants();
-            detach(exit.runner.result().whenComplete((ignored, failure) -> {
+        /** Returns the future of {@link #leaveAsync}. */
+        CompletableFuture<Void> start() {
+            readParticipants();
+            detach(runner.result().whenComplete((ignored, failure) -> {
                 if (failure != null) {
-                    detach(exit.runner.writesDone().thenCompose(done -> self.leave()));
+                    detach(runner.writesDone().thenCompose(done -> self.leave()));
                 }
             }));
-            return exit.runner.result();
+            return runner.result();
         }
 
         /** Participants of the next group aren't included. */

@@ -2,7 +2,9 @@ package dev.pharos.recipes.cache;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.pharos.client.Client;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.recipes.cache.CacheFile.SavedSnapshot;
 import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.value.Bytes;
 import java.io.BufferedInputStream;
@@ -18,25 +20,38 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
 /**
  * A snapshot on disk, for a start while the cluster is unreachable. The file is replaced atomically, so it is always
- * complete.
+ * complete. It is written at most once a second. Disk failures are logged and otherwise ignored. Thread-safe.
  *
  * <pre>
  *   "pharos-cache-1"  revision  time of saving  count  { key  value  three revisions and the lease }  checksum
  * </pre>
  */
 final class CacheFile {
+    private static final System.Logger LOG = System.getLogger(CacheFile.class.getName());
+    private static final long DELAY_SECONDS = 1;
     private static final byte[] MAGIC = "pharos-cache-1".getBytes(US_ASCII);
 
     private final Path file;
 
-    CacheFile(Path file) {
+    /** Runs the periodic writes. */
+    private final Executor executor;
+
+    private boolean scheduled;
+    private boolean closed;
+
+    CacheFile(Path file, Client client) {
         this.file = file;
+        this.executor = client.dispatcher().serialExecutor();
     }
 
     /** A snapshot, and the time at which it was known to be current. */
@@ -47,13 +62,46 @@ final class CacheFile {
         }
     }
 
-    void save(SavedSnapshot saved) throws IOException {
-        DurableFiles.replace(file, raw -> {
-            CheckedOutputStream checked = new CheckedOutputStream(raw, new CRC32C());
-            DataOutputStream out = new DataOutputStream(checked);
-            write(saved, out);
-            out.writeLong(checked.getChecksum().getValue());
-        });
+    /** Schedules a write of the snapshot that is the newest one a second from now. */
+    synchronized void schedule(Supplier<SavedSnapshot> newest) {
+        if (!scheduled && !closed) {
+            scheduled = true;
+            CompletableFuture.delayedExecutor(DELAY_SECONDS, TimeUnit.SECONDS, executor)
+                    .execute(() -> {
+                        if (startWrite()) {
+                            save(newest.get());
+                        }
+                    });
+        }
+    }
+
+    private synchronized boolean startWrite() {
+        scheduled = false;
+        return !closed;
+    }
+
+    /** Writes the file immediately, for the last time. */
+    void close(SavedSnapshot last) {
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+        }
+        save(last);
+    }
+
+    private synchronized void save(SavedSnapshot saved) {
+        try {
+            DurableFiles.replace(file, raw -> {
+                CheckedOutputStream checked = new CheckedOutputStream(raw, new CRC32C());
+                DataOutputStream out = new DataOutputStream(checked);
+                write(saved, out);
+                out.writeLong(checked.getChecksum().getValue());
+            });
+        } catch (IOException failure) {
+            LOG.log(System.Logger.Level.WARNING, "the cache file could not be written: {0}", failure.toString());
+        }
     }
 
     private static void write(SavedSnapshot saved, DataOutputStream out) throws IOException {
@@ -76,12 +124,8 @@ final class CacheFile {
         out.write(bytes.toByteArray());
     }
 
-    /**
-     * Reads the file; empty if it doesn't exist.
-     *
-     * @throws IOException if the file can't be read, or is damaged
-     */
-    Optional<SavedSnapshot> load() throws IOException {
+    /** Reads the file; empty if it doesn't exist, can't be read, or is damaged. */
+    Optional<SavedSnapshot> load() {
         try (CheckedInputStream checked =
                 new CheckedInputStream(new BufferedInputStream(Files.newInputStream(file)), new CRC32C())) {
             DataInputStream in = new DataInputStream(checked);
@@ -95,6 +139,12 @@ final class CacheFile {
             }
             return Optional.of(saved);
         } catch (NoSuchFileException missing) {
+            return Optional.empty();
+        } catch (IOException unusable) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the cache file can't be used, so the cache starts empty: {0}",
+                    unusable.toString());
             return Optional.empty();
         }
     }

@@ -3,6 +3,7 @@ package dev.pharos.recipes.cache;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.watch.SelectiveListener;
@@ -20,7 +21,6 @@ import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.value.Bytes;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,11 +33,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +50,18 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Limit.</b> The newest snapshot may be older than the store. {@link #age} returns its age, and
  * {@link #sync} waits for everything that was written before the call. After a long interruption, several changes may
  * arrive as one update.
+ *
+ * <p><b>Design.</b> Snapshots are persistent maps that share their unchanged parts, so an update copies little and a
+ * reader needs only one volatile field.
+ *
+ * <pre>
+ *   file --cold start--&gt; PrefixSnapshot --current state--&gt; PrefixSnapshot --changes--&gt; PrefixSnapshot ...
+ *                        (old)                             (each of one revision, immutable)
+ * </pre>
+ *
+ * <p>An update replaces the snapshot and queues the calls of the listeners under the cache's monitor, so they get the
+ * updates in order, one at a time, on callback threads. A quiet watch looks like a broken one, so the cache regularly
+ * has its revision confirmed; that is what {@link #age} measures.
  *
  * <p>Thread-safe. Reads take no lock.
  */
@@ -70,7 +82,7 @@ public final class PrefixCache implements AutoCloseable {
 
     private final String prefix;
     private final @Nullable Admission admission;
-    private final Optional<CacheFileWriter> fileWriter;
+    private final Optional<CacheFile> file;
     private final Executor callbacks;
     private final Client client;
     private volatile Watcher watcher;
@@ -79,8 +91,8 @@ public final class PrefixCache implements AutoCloseable {
     /** The futures of {@link #ready()}. As dependents of {@link #ready}, cancelled ones would stay during an outage. */
     private final Set<CompletableFuture<PrefixSnapshot>> waiters = ConcurrentHashMap.newKeySet();
 
-    /** Guarded by this, like every change of the snapshot. */
-    private final List<Consumer<CacheUpdate>> listeners = new ArrayList<>();
+    /** Listeners are added under the monitor, like every change of the snapshot, so that none misses an update. */
+    private final List<Consumer<CacheUpdate>> listeners = new CopyOnWriteArrayList<>();
 
     /** The snapshot from the file. */
     private final PrefixSnapshot fileSnapshot;
@@ -99,13 +111,17 @@ public final class PrefixCache implements AutoCloseable {
     private volatile Optional<CallFailedException> refusal = Optional.empty();
     private volatile boolean closed;
 
-    /** Guarded by this, like the next three fields. */
+    @GuardedBy("this")
     private final ExponentialBackoff reloadDelays = new ExponentialBackoff(FIRST_RELOAD_DELAY, MAX_RELOAD_DELAY);
 
+    @GuardedBy("this")
     private boolean isReloadScheduled;
+
+    @GuardedBy("this")
     private long reloadedAt = System.nanoTime();
 
     /** The listener of the current watch. */
+    @GuardedBy("this")
     private @Nullable Feed feed;
 
     /**
@@ -141,18 +157,17 @@ public final class PrefixCache implements AutoCloseable {
         long maxRevisionBytes();
     }
 
-    private PrefixCache(
-            Client client, String prefix, Optional<CacheFileWriter> fileWriter, @Nullable Admission admission) {
+    private PrefixCache(Client client, String prefix, Optional<CacheFile> file, @Nullable Admission admission) {
         this.admission = admission;
-        Optional<SavedSnapshot> toSave = fileWriter.flatMap(CacheFileWriter::load);
+        Optional<SavedSnapshot> saved = file.flatMap(CacheFile::load);
         this.client = client;
         this.prefix = prefix;
-        this.fileWriter = fileWriter;
+        this.file = file;
         this.callbacks = client.dispatcher().serialExecutor();
         this.fileSnapshot =
-                toSave.map(SavedSnapshot::snapshot).map(this::admitted).orElse(PrefixSnapshot.EMPTY);
+                saved.map(SavedSnapshot::snapshot).map(this::admitted).orElse(PrefixSnapshot.EMPTY);
         this.snapshot = fileSnapshot;
-        this.currentAt = openedAt - toSave.map(SavedSnapshot::ageNanos).orElse(0L);
+        this.currentAt = openedAt - saved.map(SavedSnapshot::ageNanos).orElse(0L);
         this.watcher = watch();
         detach(ready.thenRun(this::check));
         detach(ready.whenComplete((first, cancelled) -> waiters.forEach(this::complete)));
@@ -195,30 +210,35 @@ public final class PrefixCache implements AutoCloseable {
     private final class BoundedFeed extends Feed implements SelectiveListener {
         private final Admission room;
 
-        /** The state that is being read; null at other times. Guarded by the cache. */
+        /** The state that is being read; null at other times. */
+        @GuardedBy("PrefixCache.this")
         private @Nullable Map<Bytes, KeyValue> loading;
 
+        @GuardedBy("PrefixCache.this")
         private boolean isLoadStarting;
 
         BoundedFeed(Admission room) {
             this.room = room;
-            room.onEviction(() -> callbacks.execute(() -> ifCurrent(this::settle)));
+            room.onEviction(() -> callbacks.execute(this::onEvicted));
         }
 
-        private void ifCurrent(Runnable step) {
+        private void onEvicted() {
             synchronized (PrefixCache.this) {
                 if (feed == this) {
-                    step.run();
+                    settle();
                 }
             }
         }
 
         @Override
         public void onLoadStarted() {
-            ifCurrent(() -> isLoadStarting = true);
+            synchronized (PrefixCache.this) {
+                isLoadStarting |= feed == this;
+            }
         }
 
         /** The old state stays charged until the cluster answers, because it is served in the meantime. */
+        @GuardedBy("PrefixCache.this")
         private Map<Bytes, KeyValue> loading() {
             if (isLoadStarting) {
                 isLoadStarting = false;
@@ -230,19 +250,25 @@ public final class PrefixCache implements AutoCloseable {
 
         @Override
         public void onLoaded(KeyValue pair) {
-            ifCurrent(() -> {
+            synchronized (PrefixCache.this) {
+                if (feed != this) {
+                    return;
+                }
                 Map<Bytes, KeyValue> loaded = loading();
                 room.add(pair);
                 if (room.has(pair.key())) {
                     loaded.put(pair.key(), pair);
                 }
                 dropEvicted();
-            });
+            }
         }
 
         @Override
         public void onEvents(WatchBatch batch) {
-            ifCurrent(() -> {
+            synchronized (PrefixCache.this) {
+                if (feed != this) {
+                    return;
+                }
                 if (batch.origin() == Origin.SNAPSHOT) {
                     List<KeyValue> pairs = List.copyOf(loading().values());
                     loading = null;
@@ -252,9 +278,10 @@ public final class PrefixCache implements AutoCloseable {
                     apply(select(batch));
                 }
                 settle();
-            });
+            }
         }
 
+        @GuardedBy("PrefixCache.this")
         private void settle() {
             dropEvicted();
             if (loading == null) {
@@ -283,6 +310,7 @@ public final class PrefixCache implements AutoCloseable {
             return new WatchBatch(batch.origin(), batch.revision(), selected);
         }
 
+        @GuardedBy("PrefixCache.this")
         private void dropEvicted() {
             List<Bytes> keys = room.takeEvicted();
             if (loading != null) {
@@ -301,6 +329,7 @@ public final class PrefixCache implements AutoCloseable {
         }
 
         /** The cache does not learn when the pairs that it has left out are deleted, or when there is room for them. */
+        @GuardedBy("PrefixCache.this")
         private void reloadIfTruncated() {
             if (room.isTruncated() && !isReloadScheduled) {
                 isReloadScheduled = true;
@@ -357,7 +386,7 @@ public final class PrefixCache implements AutoCloseable {
      * start while the cluster is unreachable. The directory must exist, and each cache needs its own file.
      */
     public static PrefixCache open(Client client, String prefix, Path file) {
-        return new PrefixCache(client, prefix, Optional.of(writerOf(client, file)), null);
+        return new PrefixCache(client, prefix, Optional.of(new CacheFile(file, client)), null);
     }
 
     /**
@@ -368,11 +397,7 @@ public final class PrefixCache implements AutoCloseable {
      */
     @Internal
     public static PrefixCache openBounded(Client client, String prefix, Optional<Path> file, Admission admission) {
-        return new PrefixCache(client, prefix, file.map(path -> writerOf(client, path)), admission);
-    }
-
-    private static CacheFileWriter writerOf(Client client, Path file) {
-        return new CacheFileWriter(new CacheFile(file), client.dispatcher().serialExecutor());
+        return new PrefixCache(client, prefix, file.map(path -> new CacheFile(path, client)), admission);
     }
 
     /** The newest snapshot. Until the cache is ready, it is empty or comes from the file. */
@@ -460,7 +485,7 @@ public final class PrefixCache implements AutoCloseable {
         CacheUpdate first = CacheUpdate.between(PrefixSnapshot.EMPTY, snapshot);
         listeners.add(listener);
         callbacks.execute(() -> listener.accept(first));
-        return () -> removeListener(listener);
+        return () -> listeners.remove(listener);
     }
 
     /**
@@ -481,10 +506,6 @@ public final class PrefixCache implements AutoCloseable {
      */
     public record InitialState(CacheUpdate inherited, CacheUpdate since) {}
 
-    private synchronized void removeListener(Consumer<CacheUpdate> listener) {
-        listeners.remove(listener);
-    }
-
     private synchronized void apply(WatchBatch batch) {
         boolean isSnapshot = batch.origin() == Origin.SNAPSHOT;
         publish(
@@ -497,7 +518,7 @@ public final class PrefixCache implements AutoCloseable {
     /** @param isComplete whether the whole state was read from the cluster */
     private synchronized void publish(CacheUpdate update, boolean isComplete) {
         snapshot = update.after();
-        fileWriter.ifPresent(writer -> writer.schedule(this::toSave));
+        file.ifPresent(cacheFile -> cacheFile.schedule(this::toSave));
         listeners.forEach(listener -> callbacks.execute(() -> listener.accept(update)));
         if (isComplete) {
             refusal = Optional.empty();
@@ -550,80 +571,12 @@ public final class PrefixCache implements AutoCloseable {
             }
         }
         watcher.close();
-        fileWriter.ifPresent(writer -> writer.close(toSave()));
+        file.ifPresent(cacheFile -> cacheFile.close(toSave()));
         ready.cancel(false);
     }
 
     @Override
     public String toString() {
         return "PrefixCache[" + prefix + ", " + snapshot + (closed ? ", closed]" : "]");
-    }
-
-    /** Writes the cache file at most once a second. Disk failures are logged and otherwise ignored. */
-    private static final class CacheFileWriter {
-        private static final System.Logger LOG = System.getLogger(CacheFileWriter.class.getName());
-        private static final long DELAY_SECONDS = 1;
-
-        private final CacheFile file;
-
-        /** Runs the periodic writes. */
-        private final Executor executor;
-
-        private boolean scheduled;
-        private boolean closed;
-
-        CacheFileWriter(CacheFile file, Executor executor) {
-            this.file = file;
-            this.executor = executor;
-        }
-
-        Optional<SavedSnapshot> load() {
-            try {
-                return file.load();
-            } catch (IOException unusable) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "the cache file can't be used, so the cache starts empty: {0}",
-                        unusable.toString());
-                return Optional.empty();
-            }
-        }
-
-        /** Schedules a write of the snapshot that is the newest one a second from now. */
-        synchronized void schedule(Supplier<SavedSnapshot> newest) {
-            if (!scheduled && !closed) {
-                scheduled = true;
-                CompletableFuture.delayedExecutor(DELAY_SECONDS, TimeUnit.SECONDS, executor)
-                        .execute(() -> {
-                            if (startWrite()) {
-                                write(newest.get());
-                            }
-                        });
-            }
-        }
-
-        private synchronized boolean startWrite() {
-            scheduled = false;
-            return !closed;
-        }
-
-        /** Writes the file immediately, for the last time. */
-        void close(SavedSnapshot last) {
-            synchronized (this) {
-                if (closed) {
-                    return;
-                }
-                closed = true;
-            }
-            write(last);
-        }
-
-        private synchronized void write(SavedSnapshot saved) {
-            try {
-                file.save(saved);
-            } catch (IOException failure) {
-                LOG.log(System.Logger.Level.WARNING, "the cache file could not be written: {0}", failure.toString());
-            }
-        }
     }
 }

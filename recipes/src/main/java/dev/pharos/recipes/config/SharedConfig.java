@@ -97,7 +97,7 @@ public final class SharedConfig<T> implements AutoCloseable {
                         }
 
                         @Override
-                        public Optional<String> illness() {
+                        public Optional<String> healthProblem() {
                             return options.health().getAsBoolean()
                                     ? Optional.empty()
                                     : Optional.of("its health check fails");
@@ -108,7 +108,6 @@ public final class SharedConfig<T> implements AutoCloseable {
                     Duration.ZERO);
             return config;
         } catch (RuntimeException failure) {
-
             follower.close();
             throw failure;
         }

@@ -117,8 +117,8 @@ final class BackgroundCampaign {
 
     private void lead(Leadership leadership) {
         CompletableFuture<Void> workDone = work.apply(leadership);
-        detach(workDone.handle((done, failure) -> leadership.resignAsync())
-                .thenCompose(resigned -> resigned.exceptionally(refused -> null))
+        detach(workDone.exceptionally(reportedBelow -> null)
+                .thenCompose(done -> leadership.resignAsync().exceptionally(refused -> null))
                 .thenCompose(resigned -> workDone)
                 .whenComplete((done, failure) -> afterLeadership(failure)));
     }

@@ -12,7 +12,7 @@ import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
-import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.contention.ReleasingFutures;
 import dev.pharos.recipes.internal.contention.WaitLimit;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -54,6 +55,8 @@ import java.util.function.Consumer;
  * of them compete in the same election. Thread-safe.
  */
 public final class Election {
+    private static final Duration MAX_DELAY = Duration.ofSeconds(1);
+
     private final Session session;
     private final String name;
     private final ContenderQueue queue;
@@ -108,7 +111,7 @@ public final class Election {
     }
 
     private static void resign(Optional<Leadership> leadership) {
-        leadership.ifPresent(Leadership::resignAsync);
+        leadership.ifPresent(unwanted -> detach(unwanted.resignAsync()));
     }
 
     /** After a timeout, checks that the cluster can be reached: otherwise it isn't known that others lead. */
@@ -130,14 +133,42 @@ public final class Election {
      * fails only when the session ends.
      */
     public CompletableFuture<Leadership> campaignAsync(String value) {
-        return ReleasingFutures.map(campaign(value, WaitLimit.none()), Optional::orElseThrow, Leadership::resignAsync);
+        return ReleasingFutures.map(
+                campaign(value, WaitLimit.none()), Optional::orElseThrow, unwanted -> detach(unwanted.resignAsync()));
     }
 
+    /** Starts a campaign, which ends with empty if others lead at the limit. Cancelling it deletes the key. */
     private CompletableFuture<Optional<Leadership>> campaign(String value, WaitLimit limit) {
+        CompletableFuture<Optional<QueuePosition>> elected = new CompletableFuture<>();
+        enterQueue(value, limit, new RetryBackoff(MAX_DELAY), elected);
         return ReleasingFutures.map(
-                Campaign.start(queue, value, limit),
+                elected,
                 first -> first.map(position -> Leadership.start(queue, position, safetyMargin)),
                 Election::resign);
+    }
+
+    /** Waits in the queue until first, and enters it again when the position is lost while the session continues. */
+    private void enterQueue(
+            String value, WaitLimit limit, RetryBackoff backoff, CompletableFuture<Optional<QueuePosition>> elected) {
+        if (elected.isDone()) {
+            return;
+        }
+        CompletableFuture<Optional<QueuePosition>> first = queue.enter(value, limit);
+        detach(elected.whenComplete((position, failure) -> first.cancel(false)));
+        detach(first.whenComplete((position, failure) -> {
+            if (failure == null) {
+                if (!elected.complete(position)) {
+                    position.ifPresent(unwanted -> detach(unwanted.release()));
+                }
+            } else if (CompletionCause.of(failure) instanceof SessionLostException
+                    && !session.isEnded()
+                    && !limit.isReached()) {
+                Executor executor = session.client().dispatcher().serialExecutor();
+                detach(backoff.next().thenRunAsync(() -> enterQueue(value, limit, backoff, elected), executor));
+            } else {
+                elected.completeExceptionally(CompletionCause.of(failure));
+            }
+        }));
     }
 
     public Optional<Candidate> leader() {
@@ -160,7 +191,7 @@ public final class Election {
      */
     public Subscription observe(Consumer<Optional<Candidate>> listener) {
         WatchOptions all = WatchOptions.prefix(queue.prefix()).withInitialState();
-        return session.client().watchAsync(all, new LeaderTracker(queue, listener))::close;
+        return session.client().watchAsync(all, new LeaderTracker(listener))::close;
     }
 
     @Override
@@ -169,65 +200,11 @@ public final class Election {
     }
 
     /**
-     * Waits in the queue of an election until first, and enters it again when the position is lost while the session
-     * continues. One attempt is under way at a time.
-     */
-    private static final class Campaign {
-        private static final Duration MAX_DELAY = Duration.ofSeconds(1);
-
-        private final ContenderQueue queue;
-        private final String value;
-        private final WaitLimit limit;
-        private final CompletableFuture<Optional<HeadPosition>> elected = new CompletableFuture<>();
-        private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
-
-        private Campaign(ContenderQueue queue, String value, WaitLimit limit) {
-            this.queue = queue;
-            this.value = value;
-            this.limit = limit;
-        }
-
-        /** Starts the campaign, which ends with empty if others lead at the limit. Cancelling it deletes the key. */
-        static CompletableFuture<Optional<HeadPosition>> start(ContenderQueue queue, String value, WaitLimit limit) {
-            Campaign campaign = new Campaign(queue, value, limit);
-            campaign.enterQueue();
-            return campaign.elected;
-        }
-
-        private void enterQueue() {
-            if (elected.isDone()) {
-                return;
-            }
-            CompletableFuture<Optional<HeadPosition>> first = queue.enter(value, limit);
-            detach(elected.whenComplete((position, failure) -> first.cancel(false)));
-            detach(first.whenComplete((position, failure) -> {
-                if (failure != null) {
-                    onFailure(CompletionCause.of(failure));
-                } else if (!elected.complete(position)) {
-                    position.ifPresent(HeadPosition::release);
-                }
-            }));
-        }
-
-        private void onFailure(Throwable cause) {
-            if (cause instanceof SessionLostException && !queue.session().isEnded() && !limit.isReached()) {
-                detach(backoff.next()
-                        .thenRunAsync(
-                                this::enterQueue,
-                                queue.session().client().dispatcher().serialExecutor()));
-            } else {
-                elected.completeExceptionally(cause);
-            }
-        }
-    }
-
-    /**
      * Derives the leader after each revision from the watch events of all candidates. Called by one thread at a time.
      */
-    private static final class LeaderTracker implements WatchListener {
+    private final class LeaderTracker implements WatchListener {
         private static final System.Logger LOG = System.getLogger(LeaderTracker.class.getName());
 
-        private final ContenderQueue queue;
         private final Consumer<Optional<Candidate>> listener;
         private final Map<Bytes, KeyValue> candidates = new HashMap<>();
         private final TreeSet<KeyValue> byCreateRevision =
@@ -235,8 +212,7 @@ public final class Election {
         private boolean started;
         private Optional<KeyValue> reported = Optional.empty();
 
-        LeaderTracker(ContenderQueue queue, Consumer<Optional<Candidate>> listener) {
-            this.queue = queue;
+        LeaderTracker(Consumer<Optional<Candidate>> listener) {
             this.listener = listener;
         }
 

@@ -51,6 +51,9 @@ public final class LeaderLatch implements AutoCloseable {
         NOTIFY_LEADER
     }
 
+    /** A way to end a leadership. */
+    private interface Resignation extends Function<Leadership, CompletableFuture<Void>> {}
+
     private final BackgroundCampaign campaign;
     private final CloseMode closeMode;
     private final Executor callbacks;
@@ -60,7 +63,7 @@ public final class LeaderLatch implements AutoCloseable {
     private CompletableFuture<Leadership> current = new CompletableFuture<>();
 
     /** How to end the current leadership; completes when somebody requests it. */
-    private CompletableFuture<Function<Leadership, CompletableFuture<Void>>> resignation = new CompletableFuture<>();
+    private CompletableFuture<Resignation> resignation = new CompletableFuture<>();
 
     private boolean closed;
     private boolean silent;
@@ -185,8 +188,8 @@ public final class LeaderLatch implements AutoCloseable {
         endLeadership(leadership -> leadership.transferToAsync(successor).thenAccept(done -> {}));
     }
 
-    private void endLeadership(Function<Leadership, CompletableFuture<Void>> action) {
-        CompletableFuture<Function<Leadership, CompletableFuture<Void>>> requested;
+    private void endLeadership(Resignation action) {
+        CompletableFuture<Resignation> requested;
         synchronized (this) {
             requested = resignation;
         }
@@ -196,7 +199,7 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     private CompletableFuture<Void> lead(Leadership leadership) {
-        CompletableFuture<Function<Leadership, CompletableFuture<Void>>> requested = new CompletableFuture<>();
+        CompletableFuture<Resignation> requested = new CompletableFuture<>();
         synchronized (this) {
             if (closed) {
                 return CompletableFuture.completedFuture(null);
@@ -254,7 +257,7 @@ public final class LeaderLatch implements AutoCloseable {
      * all on a thread that calls a listener. Idempotent.
      */
     public void close(CloseMode mode) {
-        CompletableFuture<Function<Leadership, CompletableFuture<Void>>> requested;
+        CompletableFuture<Resignation> requested;
         synchronized (this) {
             if (!closed) {
                 silent = mode == CloseMode.SILENT;

@@ -13,7 +13,7 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.atomic.DistributedAtomicValue;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
-import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
@@ -32,9 +32,15 @@ public final class Leadership implements AutoCloseable {
     /** Longer than a healthy cluster needs, even to elect a new leader of its own. */
     private static final int RESIGN_TIMEOUT_SECONDS = 5;
 
+    /** Separates the lease from a number in the keys of this client; the keys of Go clients have only the lease. */
+    private static final String NUMBER_SEPARATOR = ".";
+
+    /** A server accepts 128 operations per transaction. */
+    private static final int MAX_DELETED = 120;
+
     private final Client client;
     private final ContenderQueue queue;
-    private final HeadPosition position;
+    private final QueuePosition position;
     private final Duration safetyMargin;
     private final DistributedAtomicValue<String> value;
     private final Executor executor;
@@ -49,7 +55,7 @@ public final class Leadership implements AutoCloseable {
         RESIGNED
     }
 
-    private Leadership(ContenderQueue queue, HeadPosition position, Duration safetyMargin) {
+    private Leadership(ContenderQueue queue, QueuePosition position, Duration safetyMargin) {
         this.client = queue.session().client();
         this.queue = queue;
         this.position = position;
@@ -58,7 +64,7 @@ public final class Leadership implements AutoCloseable {
         this.executor = client.dispatcher().serialExecutor();
     }
 
-    static Leadership start(ContenderQueue queue, HeadPosition position, Duration safetyMargin) {
+    static Leadership start(ContenderQueue queue, QueuePosition position, Duration safetyMargin) {
         Leadership leadership = new Leadership(queue, position, safetyMargin);
         CompletableFuture<?> deletion = leadership.value.awaitValueAsync(Optional::isEmpty);
         detach(deletion.thenRun(leadership::setLost));
@@ -85,12 +91,8 @@ public final class Leadership implements AutoCloseable {
         }
     }
 
-    HeadPosition position() {
+    QueuePosition position() {
         return position;
-    }
-
-    Client client() {
-        return client;
     }
 
     /** Completes when the leadership ends, on a callback thread. */
@@ -187,62 +189,47 @@ public final class Leadership implements AutoCloseable {
 
     /** Asynchronous variant of {@link #transferTo}. */
     public CompletableFuture<Boolean> transferToAsync(Candidate successor) {
-        return new LeadershipTransfer(queue, this, successor).start();
+        Get upToSuccessor =
+                Get.prefix(queue.prefix()).createdBetween(0, successor.term()).keysOnly();
+        return client.kv().async().get(upToSuccessor).thenCompose(response -> deletePredecessors(successor, response));
+    }
+
+    /**
+     * Deletes the keys of all candidates before the successor in one transaction. The new leader has its own term,
+     * greater than that of the old one. The candidates whose keys are deleted notice it and campaign again. Clients
+     * that wouldn't notice have keys of another form; if there is one, nothing is transferred.
+     */
+    private CompletableFuture<Boolean> deletePredecessors(Candidate successor, GetResult response) {
+        List<KeyValue> candidates =
+                response.keyValues().stream().filter(queue::contains).toList();
+        List<String> predecessors = candidates.stream()
+                .map(pair -> pair.key().toUtf8())
+                .filter(key -> !key.equals(successor.key()))
+                .toList();
+        boolean isPossible = predecessors.size() < candidates.size()
+                && predecessors.size() <= MAX_DELETED
+                && predecessors.contains(position.key())
+                && predecessors.stream().allMatch(Leadership::campaignsAgain);
+        if (!isPossible) {
+            return CompletableFuture.completedFuture(false);
+        }
+        Compare isStillCandidate =
+                Compare.createRevision(Bytes.fromUtf8(successor.key()), Operator.EQUAL, successor.term());
+        Txn change = Txn.when(guard(), isStillCandidate)
+                .then(predecessors.stream().map(Delete::key).toArray(Delete[]::new));
+        return new RetryingCommitter(client)
+                .commitExactlyOnce(change, response.revision())
+                .thenCompose(result -> result.succeeded()
+                        ? resignAsync().thenApply(resigned -> true)
+                        : CompletableFuture.completedFuture(false));
+    }
+
+    private static boolean campaignsAgain(String key) {
+        return key.substring(key.lastIndexOf('/')).contains(NUMBER_SEPARATOR);
     }
 
     @Override
     public String toString() {
         return "Leadership[" + position.key() + ", term " + term() + ", " + (isHeld() ? "held" : "ended") + "]";
-    }
-
-    /**
-     * Transfers a leadership to a chosen candidate, by deleting the keys of all candidates before it in one
-     * transaction. The new leader has its own term, greater than that of the old one. The candidates whose keys are
-     * deleted notice it and campaign again. Clients that wouldn't notice have keys of another form; if there is one,
-     * nothing is transferred.
-     */
-    private record LeadershipTransfer(ContenderQueue queue, Leadership leadership, Candidate successor) {
-        /** Separates the lease from a number in the keys of this client; the keys of Go clients have only the lease. */
-        private static final String NUMBER_SEPARATOR = ".";
-
-        /** A server accepts 128 operations per transaction. */
-        private static final int MAX_DELETED = 120;
-
-        CompletableFuture<Boolean> start() {
-            Get predecessors = Get.prefix(queue.prefix())
-                    .createdBetween(0, successor.term())
-                    .keysOnly();
-            return leadership.client().kv().async().get(predecessors).thenCompose(this::deletePredecessors);
-        }
-
-        private CompletableFuture<Boolean> deletePredecessors(GetResult response) {
-            List<KeyValue> candidates =
-                    response.keyValues().stream().filter(queue::contains).toList();
-            List<String> predecessors = candidates.stream()
-                    .map(pair -> pair.key().toUtf8())
-                    .filter(key -> !key.equals(successor.key()))
-                    .toList();
-            boolean isPossible = predecessors.size() < candidates.size()
-                    && predecessors.size() <= MAX_DELETED
-                    && predecessors.contains(leadership.position().key())
-                    && predecessors.stream().allMatch(LeadershipTransfer::campaignsAgain);
-            return isPossible ? commit(predecessors, response.revision()) : CompletableFuture.completedFuture(false);
-        }
-
-        private static boolean campaignsAgain(String key) {
-            return key.substring(key.lastIndexOf('/')).contains(NUMBER_SEPARATOR);
-        }
-
-        private CompletableFuture<Boolean> commit(List<String> predecessors, long revision) {
-            Compare isStillCandidate =
-                    Compare.createRevision(Bytes.fromUtf8(successor.key()), Operator.EQUAL, successor.term());
-            Txn change = Txn.when(leadership.guard(), isStillCandidate)
-                    .then(predecessors.stream().map(Delete::key).toArray(Delete[]::new));
-            return new RetryingCommitter(leadership.client())
-                    .commitExactlyOnce(change, revision)
-                    .thenCompose(result -> result.succeeded()
-                            ? leadership.resignAsync().thenApply(resigned -> true)
-                            : CompletableFuture.completedFuture(false));
-        }
     }
 }

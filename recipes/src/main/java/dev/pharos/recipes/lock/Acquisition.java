@@ -1,7 +1,7 @@
 package dev.pharos.recipes.lock;
 
 import dev.pharos.recipes.internal.contention.ContenderQueue;
-import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.contention.WaitLimit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 /** How one type of lock is acquired with a given session. */
 interface Acquisition {
     /** Completes with empty if others hold the lock at the limit. After a failure or a cancellation nothing is held. */
-    CompletableFuture<Optional<HeadPosition>> start(WaitLimit limit);
+    CompletableFuture<Optional<QueuePosition>> start(WaitLimit limit);
 
     /** Asks the cluster who is in the way, for the message after a timeout. */
     CompletableFuture<String> describeHolders();
@@ -21,7 +21,7 @@ interface Acquisition {
      */
     record Queued(ContenderQueue queue, String relation) implements Acquisition {
         @Override
-        public CompletableFuture<Optional<HeadPosition>> start(WaitLimit limit) {
+        public CompletableFuture<Optional<QueuePosition>> start(WaitLimit limit) {
             return queue.enter(HolderDescription.now(), limit);
         }
 

@@ -6,7 +6,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
-import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.contention.ReleasingFutures;
 import dev.pharos.recipes.internal.contention.WaitLimit;
 import dev.pharos.recipes.session.Session;
@@ -179,11 +179,13 @@ public final class DistributedLock {
      */
     public CompletableFuture<LockHandle> acquireAsync() {
         return ReleasingFutures.map(
-                new Call().start(WaitLimit.none(), null), Optional::orElseThrow, LockHandle::closeAsync);
+                new Call().start(WaitLimit.none(), null),
+                Optional::orElseThrow,
+                unwanted -> detach(unwanted.closeAsync()));
     }
 
     private static void release(Optional<LockHandle> handle) {
-        handle.ifPresent(LockHandle::closeAsync);
+        handle.ifPresent(unwanted -> detach(unwanted.closeAsync()));
     }
 
     /**
@@ -311,8 +313,8 @@ public final class DistributedLock {
             return acquired;
         }
 
-        private LockHandle newHandle(HeadPosition position, @Nullable List<?> holder) {
-            LockHandle handle = new LockHandle(position, safetyMargin, mayHandOverEarly -> {
+        private LockHandle newHandle(QueuePosition position, @Nullable List<?> holder) {
+            LockHandle handle = new LockHandle(position, position.key(), safetyMargin, mayHandOverEarly -> {
                 if (holder != null) {
                     HeldLocks.remove(holder, position);
                 }
@@ -351,7 +353,7 @@ public final class DistributedLock {
      */
     private static final class HeldLocks {
         /** Shared by the whole process, because several {@link DistributedLock} objects may stand for the same lock. */
-        private static final Map<List<?>, List<HeadPosition>> HELD = new ConcurrentHashMap<>();
+        private static final Map<List<?>, List<QueuePosition>> HELD = new ConcurrentHashMap<>();
 
         static boolean isHeld(List<?> owner) {
             return HELD.getOrDefault(owner, List.of()).stream()
@@ -360,7 +362,7 @@ public final class DistributedLock {
 
         /** Registers the lock as held by the thread, until it is removed or known to be lost. */
         static void add(List<?> owner, LockHandle handle) {
-            HeadPosition position = handle.position();
+            QueuePosition position = handle.position();
             HELD.merge(
                     owner,
                     List.of(position),
@@ -370,9 +372,9 @@ public final class DistributedLock {
             handle.whenFoundMissing(() -> remove(owner, position));
         }
 
-        static void remove(List<?> owner, HeadPosition position) {
+        static void remove(List<?> owner, QueuePosition position) {
             HELD.computeIfPresent(owner, (key, positions) -> {
-                List<HeadPosition> others =
+                List<QueuePosition> others =
                         positions.stream().filter(other -> other != position).toList();
                 return others.isEmpty() ? null : others;
             });

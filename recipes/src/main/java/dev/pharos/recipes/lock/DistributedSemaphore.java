@@ -13,7 +13,7 @@ import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.FirstMatchingEvent;
-import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.contention.ReleasingFutures;
 import dev.pharos.recipes.internal.contention.WaitLimit;
 import dev.pharos.recipes.lock.DistributedLock.LockType;
@@ -44,11 +44,19 @@ import java.util.function.Consumer;
  */
 public final class DistributedSemaphore {
     private final Session session;
-    private final SemaphoreKeys keys;
+    private final String name;
+    private final String limitKey;
+    private final String claimsPrefix;
 
-    private DistributedSemaphore(Session session, SemaphoreKeys keys) {
+    /** The number of permits while the key with the limit doesn't exist. */
+    private final int initialPermits;
+
+    private DistributedSemaphore(Session session, String name, int initialPermits) {
         this.session = session;
-        this.keys = keys;
+        this.name = name;
+        this.limitKey = name + "/limit";
+        this.claimsPrefix = name + "/claims/";
+        this.initialPermits = initialPermits;
     }
 
     /**
@@ -60,7 +68,7 @@ public final class DistributedSemaphore {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("the name of a semaphore must not be empty");
         }
-        return new DistributedSemaphore(session, new SemaphoreKeys(name, notNegative(permits)));
+        return new DistributedSemaphore(session, name, notNegative(permits));
     }
 
     /** Waits for one permit; see {@link DistributedLock#acquire}. */
@@ -79,17 +87,21 @@ public final class DistributedSemaphore {
             throw new IllegalArgumentException("the number of permits must be at least 1, not " + number);
         }
         return new DistributedLock(
-                session, number + " of the permits of " + keys.name(), LockType.PERMITS, same -> new Permits(number));
+                session, number + " of the permits of " + name, LockType.PERMITS, same -> new Permits(number));
     }
 
     /** The total number of permits, available or not. */
     public int totalPermits() {
-        return session.client().kv().get(keys.limitKey()).map(keys::permits).orElse(keys.initialPermits());
+        return session.client()
+                .kv()
+                .get(limitKey)
+                .map(DistributedSemaphore::permitsOf)
+                .orElse(initialPermits);
     }
 
     /** Changes the total number of permits. Holders keep theirs; further permits are granted once there are enough. */
     public void resize(int permits) {
-        session.client().kv().put(Put.of(keys.limitKey(), Integer.toString(notNegative(permits))));
+        session.client().kv().put(Put.of(limitKey, Integer.toString(notNegative(permits))));
     }
 
     private static int notNegative(int permits) {
@@ -101,7 +113,7 @@ public final class DistributedSemaphore {
 
     @Override
     public String toString() {
-        return "DistributedSemaphore[" + keys.name() + "]";
+        return "DistributedSemaphore[" + name + "]";
     }
 
     /**
@@ -110,21 +122,21 @@ public final class DistributedSemaphore {
      */
     private final class Permits implements Acquisition {
         private final int number;
-        private final ContenderQueue queue = ContenderQueue.of(session, keys.name());
+        private final ContenderQueue queue = ContenderQueue.of(session, name);
 
         Permits(int number) {
             this.number = number;
         }
 
         @Override
-        public CompletableFuture<Optional<HeadPosition>> start(WaitLimit limit) {
+        public CompletableFuture<Optional<QueuePosition>> start(WaitLimit limit) {
             return ReleasingFutures.compose(
                     queue.waitingFor("queue")
-                            .writing(keys.claimsPrefix(), keys.queuePrefix())
+                            .writing(claimsPrefix, name + "/queue/")
                             .advisory()
                             .enter(number + " " + HolderDescription.now(), limit),
-                    position -> new PermitClaim(keys, number, position.orElseThrow(), limit).start(),
-                    claimed -> claimed.ifPresent(HeadPosition::release));
+                    position -> new PermitClaim(number, position.orElseThrow(), limit).start(),
+                    claimed -> claimed.ifPresent(unwanted -> detach(unwanted.release())));
         }
 
         @Override
@@ -133,45 +145,22 @@ public final class DistributedSemaphore {
                     .contenders()
                     .thenApply(claims -> claims.isEmpty()
                             ? "no permits are held now; check that the semaphore has enough, and try again"
-                            : claims.stream().mapToLong(keys::permits).sum()
+                            : claims.stream()
+                                            .mapToLong(DistributedSemaphore::permitsOf)
+                                            .sum()
                                     + " permits are held or requested, first by "
                                     + HolderDescription.describe(claims, session));
         }
     }
 
-    /**
-     * The keys of a semaphore.
-     *
-     * @param initialPermits the number of permits while the key with the limit doesn't exist
-     */
-    private record SemaphoreKeys(String name, int initialPermits) {
-        String limitKey() {
-            return name + "/limit";
-        }
-
-        String claimsPrefix() {
-            return name + "/claims/";
-        }
-
-        String queuePrefix() {
-            return name + "/queue/";
-        }
-
-        /** The range of the claims and the limit, which are adjacent, without the queue. */
-        KeyRange claimsAndLimit() {
-            return KeyRange.from(
-                    Bytes.fromUtf8(claimsPrefix()), Bytes.fromUtf8(limitKey()).successor());
-        }
-
-        /** The number of permits at the start of the value. */
-        int permits(KeyValue pair) {
-            String value = pair.value().toUtf8();
-            int end = value.indexOf(' ');
-            try {
-                return Integer.parseInt(end < 0 ? value : value.substring(0, end));
-            } catch (NumberFormatException wrong) {
-                throw new IllegalStateException("not a number of permits in " + pair.key() + ": " + value, wrong);
-            }
+    /** The number of permits at the start of the value. */
+    private static int permitsOf(KeyValue pair) {
+        String value = pair.value().toUtf8();
+        int end = value.indexOf(' ');
+        try {
+            return Integer.parseInt(end < 0 ? value : value.substring(0, end));
+        } catch (NumberFormatException wrong) {
+            throw new IllegalStateException("not a number of permits in " + pair.key() + ": " + value, wrong);
         }
     }
 
@@ -180,22 +169,20 @@ public final class DistributedSemaphore {
      * granted or not. Earlier claims can only disappear, so once there are enough permits, they stay free until this
      * contender takes them. One step is under way at a time.
      */
-    private static final class PermitClaim {
-        private final SemaphoreKeys keys;
+    private final class PermitClaim {
         private final int permits;
-        private final HeadPosition position;
+        private final QueuePosition position;
         private final WaitLimit limit;
-        private final CompletableFuture<Optional<HeadPosition>> result = new CompletableFuture<>();
+        private final CompletableFuture<Optional<QueuePosition>> result = new CompletableFuture<>();
 
-        PermitClaim(SemaphoreKeys keys, int permits, HeadPosition position, WaitLimit limit) {
-            this.keys = keys;
+        PermitClaim(int permits, QueuePosition position, WaitLimit limit) {
             this.permits = permits;
             this.position = position;
             this.limit = limit;
         }
 
         /** Completes with empty if there aren't enough permits when the limit is reached. */
-        CompletableFuture<Optional<HeadPosition>> start() {
+        CompletableFuture<Optional<QueuePosition>> start() {
             detach(result.whenComplete((handle, failure) -> {
                 if (failure != null) {
                     detach(position.release());
@@ -225,23 +212,23 @@ public final class DistributedSemaphore {
             boolean isLastCheck = limit.isReached();
             Txn txn = Txn.of(
                     Get.key(position.key()),
-                    Get.key(keys.limitKey()),
-                    Get.prefix(keys.claimsPrefix()).createdBetween(0, position.revision() - 1));
+                    Get.key(limitKey),
+                    Get.prefix(claimsPrefix).createdBetween(0, position.revision() - 1));
             commit(txn, response -> evaluate(response, isLastCheck));
         }
 
         private void evaluate(TxnResult response, boolean isLastCheck) {
             Optional<KeyValue> total = response.get(1).first();
             long used = response.get(2).keyValues().stream()
-                    .mapToLong(keys::permits)
+                    .mapToLong(DistributedSemaphore::permitsOf)
                     .sum();
             if (response.get(0).first().isEmpty()) {
                 result.completeExceptionally(new SessionLostException(
                         "somebody deleted the request while it was waiting for permits: " + position.key()));
             } else if (total.isEmpty()) {
-                Put first = Put.of(keys.limitKey(), Integer.toString(keys.initialPermits()));
-                commit(Txn.when(Compare.absent(keys.limitKey())).then(first), done -> checkPermits());
-            } else if (used + permits <= keys.permits(total.get())) {
+                Put first = Put.of(limitKey, Integer.toString(initialPermits));
+                commit(Txn.when(Compare.absent(limitKey)).then(first), done -> checkPermits());
+            } else if (used + permits <= permitsOf(total.get())) {
                 take(total.get());
             } else if (isLastCheck) {
                 detach(position.leave().thenRun(() -> result.complete(Optional.empty())));
@@ -263,9 +250,11 @@ public final class DistributedSemaphore {
         }
 
         private void await(TxnResult response) {
-            WatchOptions options = WatchOptions.range(keys.claimsAndLimit()).fromRevision(response.revision() + 1);
-            CompletableFuture<Void> event =
-                    FirstMatchingEvent.await(position.session().client(), options, this::mayFreePermits);
+            // The claims and the limit are adjacent, so one range has them without the queue.
+            KeyRange range = KeyRange.from(
+                    Bytes.fromUtf8(claimsPrefix), Bytes.fromUtf8(limitKey).successor());
+            WatchOptions options = WatchOptions.range(range).fromRevision(response.revision() + 1);
+            CompletableFuture<Void> event = FirstMatchingEvent.await(session.client(), options, this::mayFreePermits);
             detach(result.whenComplete((handle, failure) -> event.cancel(false)));
             limit.whenReached(() -> event.cancel(false));
             detach(event.whenComplete((nothing, failure) -> {
@@ -278,7 +267,7 @@ public final class DistributedSemaphore {
         }
 
         private boolean mayFreePermits(WatchEvent event) {
-            return event.isDelete() || event.keyValue().key().toUtf8().equals(keys.limitKey());
+            return event.isDelete() || event.keyValue().key().toUtf8().equals(limitKey);
         }
     }
 }

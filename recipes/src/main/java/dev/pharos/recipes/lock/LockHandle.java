@@ -2,6 +2,7 @@ package dev.pharos.recipes.lock;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -9,7 +10,7 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Kv;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
-import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ public final class LockHandle implements AutoCloseable {
     /** Longer than a healthy cluster needs, even to elect a new leader. */
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final HeadPosition position;
+    private final QueuePosition position;
 
     /** The lock is held as long as this key exists. */
     private final String key;
@@ -43,15 +44,21 @@ public final class LockHandle implements AutoCloseable {
     /** Completes when a write has shown that the key is gone, for example because an operator has deleted it. */
     private final CompletableFuture<Void> foundMissing = new CompletableFuture<>();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private boolean isClosed;
+
+    @GuardedBy("this")
     private @Nullable CompletableFuture<Void> released;
+
+    @GuardedBy("this")
     private long unansweredWrites;
 
     /** While this is set, a write may fail because the downgrade has deleted the key, which is not a loss. */
+    @GuardedBy("this")
     private boolean isDowngrading;
 
     /** Whether somebody else may have built a write from the guard. */
+    @GuardedBy("this")
     private boolean isGuardShared;
 
     private volatile boolean belongsToJdkLock;
@@ -66,11 +73,7 @@ public final class LockHandle implements AutoCloseable {
         CompletableFuture<Void> start(boolean mayHandOverEarly);
     }
 
-    LockHandle(HeadPosition position, Duration safetyMargin, Release release) {
-        this(position, position.key(), safetyMargin, release);
-    }
-
-    private LockHandle(HeadPosition position, String key, Duration safetyMargin, Release release) {
+    LockHandle(QueuePosition position, String key, Duration safetyMargin, Release release) {
         this.position = position;
         this.key = key;
         this.safetyMargin = safetyMargin;
@@ -81,7 +84,7 @@ public final class LockHandle implements AutoCloseable {
     CompletableFuture<LockHandle> downgrade() {
         String readKey = position.keys().get(1);
         setDowngrading(true);
-        return position.commitWithRetries(Txn.when(position.guard(readKey)).then(Delete.key(key)))
+        return position.commitWithRetries(Txn.when(position.guard(readKey)).then(Delete.key(key)), () -> true)
                 .thenApply(result -> {
                     if (!result.succeeded()) {
                         foundMissing.complete(null);
@@ -120,7 +123,7 @@ public final class LockHandle implements AutoCloseable {
         detach(foundMissing.thenRun(action));
     }
 
-    HeadPosition position() {
+    QueuePosition position() {
         return position;
     }
 

@@ -96,9 +96,7 @@ final class ClaimAttempt {
             Bytes value = Bytes.fromByteString(claim.getValue());
             long revision = response.getHeader().getRevision();
             claims.add(new ClaimedItem(
-                    context,
-                    lease,
-                    new ClaimedItem.Details(claim.getId().toStringUtf8(), value, claim.getAttempts(), revision)));
+                    context, lease, claim.getId().toStringUtf8(), value, claim.getAttempts(), revision));
         }
         return claims;
     }
@@ -119,7 +117,10 @@ final class ClaimAttempt {
             TxnResult branch = result.txn(index);
             for (String id : alternatives.get(index)) {
                 if (branch.succeeded()) {
-                    claims.add(claim(id, branch, result.revision()));
+                    Bytes value = branch.get(0).first().orElseThrow().value();
+                    long earlierAttempts =
+                            branch.put(1).previous().map(KeyValue::version).orElse(0L);
+                    claims.add(new ClaimedItem(context, lease, id, value, earlierAttempts + 1, result.revision()));
                     break;
                 }
                 if (!branch.results().isEmpty()) {
@@ -128,12 +129,6 @@ final class ClaimAttempt {
             }
         }
         return claims;
-    }
-
-    private ClaimedItem claim(String id, TxnResult branch, long revision) {
-        Bytes value = branch.get(0).first().orElseThrow().value();
-        long earlierAttempts = branch.put(1).previous().map(KeyValue::version).orElse(0L);
-        return new ClaimedItem(context, lease, new ClaimedItem.Details(id, value, earlierAttempts + 1, revision));
     }
 
     /**

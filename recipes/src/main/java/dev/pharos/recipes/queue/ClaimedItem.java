@@ -35,46 +35,47 @@ public final class ClaimedItem implements AutoCloseable {
     private final QueueContext context;
     private final QueueKeys keys;
     private final KeepAliveLease lease;
-    private final Details details;
+    private final String id;
+    private final Bytes value;
+    private final long attempts;
+
+    /** The revision at which the item was claimed. */
+    private final long revision;
+
     private volatile boolean ended;
 
     /** Completes with true when the time is over, and with false to stop it: a cancellation would cost an exception. */
     private final AtomicReference<CompletableFuture<Boolean>> timeout =
             new AtomicReference<>(new CompletableFuture<>());
 
-    /**
-     * The item and its claim.
-     *
-     * @param attempts the number of attempts, with this one
-     * @param revision the revision at which it was claimed
-     */
-    record Details(String id, Bytes value, long attempts, long revision) {}
-
-    ClaimedItem(QueueContext context, KeepAliveLease lease, Details details) {
+    ClaimedItem(QueueContext context, KeepAliveLease lease, String id, Bytes value, long attempts, long revision) {
         this.context = context;
         this.keys = context.keys();
         this.lease = lease;
-        this.details = details;
+        this.id = id;
+        this.value = value;
+        this.attempts = attempts;
+        this.revision = revision;
         extendTimeout(context.options().claimTimeout());
     }
 
     public Bytes value() {
-        return details.value();
+        return value;
     }
 
     /** How often the item was claimed, including this time. */
     public long attempts() {
-        return details.attempts();
+        return attempts;
     }
 
     /** Fencing token: grows with every claim of the same item, so that writes with smaller tokens can be rejected. */
     public long fencingToken() {
-        return details.revision();
+        return revision;
     }
 
     /** A condition for transactions that holds while this consumer has the item. */
     public Compare guard() {
-        return Compare.createRevision(Bytes.fromUtf8(keys.claimKey(details.id())), Operator.EQUAL, details.revision());
+        return Compare.createRevision(Bytes.fromUtf8(keys.claimKey(id)), Operator.EQUAL, revision);
     }
 
     /** Whether this consumer certainly has the item now. */
@@ -130,8 +131,7 @@ public final class ClaimedItem implements AutoCloseable {
     }
 
     private CompletableFuture<Boolean> acknowledge(Txn results) {
-        return endClaim(
-                results.then(Delete.key(keys.itemKey(details.id())), Delete.key(keys.attemptsKey(details.id()))));
+        return endClaim(results.then(Delete.key(keys.itemKey(id)), Delete.key(keys.attemptsKey(id))));
     }
 
     /**
@@ -158,7 +158,7 @@ public final class ClaimedItem implements AutoCloseable {
             throw new IllegalArgumentException("the delay must not be negative: " + time);
         }
         long due = System.currentTimeMillis() + time.toMillis();
-        return releaseWith(Delete.key(keys.itemKey(details.id())), put(keys.delayedPrefix(details.id(), due)));
+        return releaseWith(Delete.key(keys.itemKey(id)), put(keys.delayedPrefix(id, due)));
     }
 
     /**
@@ -173,14 +173,14 @@ public final class ClaimedItem implements AutoCloseable {
 
     /** Asynchronous variant of {@link #fail}. */
     public CompletableFuture<Void> failAsync(String reason) {
-        if (details.attempts() >= context.options().maxAttempts()) {
+        if (attempts >= context.options().maxAttempts()) {
             return releaseWith(
-                    Delete.key(keys.itemKey(details.id())),
-                    Delete.key(keys.attemptsKey(details.id())),
-                    put(keys.deadPrefix(details.id())),
-                    Put.of(keys.reasonKey(details.id()), reason));
+                    Delete.key(keys.itemKey(id)),
+                    Delete.key(keys.attemptsKey(id)),
+                    put(keys.deadPrefix(id)),
+                    Put.of(keys.reasonKey(id), reason));
         }
-        int doublings = (int) Math.min(details.attempts() - 1, MAX_DOUBLINGS);
+        int doublings = (int) Math.min(attempts - 1, MAX_DOUBLINGS);
         return retryAfterAsync(context.options().retryDelay().multipliedBy(1L << doublings));
     }
 
@@ -189,7 +189,7 @@ public final class ClaimedItem implements AutoCloseable {
      * because the number is the version of a key, and can't be lowered.
      */
     CompletableFuture<Void> takeBack() {
-        return details.attempts() == 1 ? releaseWith(Delete.key(keys.attemptsKey(details.id()))) : releaseWith();
+        return attempts == 1 ? releaseWith(Delete.key(keys.attemptsKey(id))) : releaseWith();
     }
 
     boolean isEnded() {
@@ -198,11 +198,11 @@ public final class ClaimedItem implements AutoCloseable {
 
     /** Whether the item was claimed more often than allowed, because earlier consumers died. */
     boolean isOverMaxAttempts() {
-        return details.attempts() > context.options().maxAttempts();
+        return attempts > context.options().maxAttempts();
     }
 
     private Put put(String key) {
-        return Put.of(Bytes.fromUtf8(key), details.value());
+        return Put.of(Bytes.fromUtf8(key), value);
     }
 
     private CompletableFuture<Void> releaseWith(Operation... operations) {
@@ -219,24 +219,20 @@ public final class ClaimedItem implements AutoCloseable {
      * response, although the lease certainly lives, the earlier attempt has succeeded.
      */
     private CompletableFuture<Boolean> endClaim(Txn txn) {
-        Txn guarded = Txn.when(guard()).then(txn.then(Delete.key(keys.claimKey(details.id()))));
+        Txn guarded = Txn.when(guard()).then(txn.then(Delete.key(keys.claimKey(id))));
         return context.commitFenced(lease, context.newFence(), guarded).thenApply(retryResult -> {
             TxnResult result = retryResult.value();
             if (result.succeeded() && !result.txn(0).succeeded()) {
                 return false;
             }
             boolean isApplied = result.succeeded() || (retryResult.ambiguous() && isHeld());
-            setEnded();
+            ended = true;
+            Objects.requireNonNull(timeout.get()).complete(false);
             if (!isApplied) {
-                throw new ClaimLostException(details.id());
+                throw new ClaimLostException(id);
             }
             return true;
         });
-    }
-
-    private void setEnded() {
-        ended = true;
-        Objects.requireNonNull(timeout.get()).complete(false);
     }
 
     /** Releases the item, without waiting, unless the claim has ended. Idempotent. */
@@ -249,7 +245,7 @@ public final class ClaimedItem implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "ClaimedItem[" + keys.claimKey(details.id()) + ", attempt " + details.attempts() + ", "
-                + (isHeld() ? "held" : "not held") + "]";
+        return "ClaimedItem[" + keys.claimKey(id) + ", attempt " + attempts + ", " + (isHeld() ? "held" : "not held")
+                + "]";
     }
 }

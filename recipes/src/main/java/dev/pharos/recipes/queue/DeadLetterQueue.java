@@ -30,11 +30,10 @@ public final class DeadLetterQueue {
 
     /** The first dead letters, in queue order. */
     public List<DeadLetter> list(int max) {
-        TxnResult response = context.client()
-                .kv()
-                .commit(Txn.of(
-                        Get.prefix(keys.deadPrefix()).limit(max),
-                        Get.prefix(keys.reasonsPrefix()).limit(max)));
+        Txn request = Txn.of(
+                Get.prefix(keys.deadPrefix()).limit(max),
+                Get.prefix(keys.reasonsPrefix()).limit(max));
+        TxnResult response = context.client().kv().commit(request);
         Map<String, String> reasons = response.get(1).keyValues().stream()
                 .collect(Collectors.toMap(
                         pair -> QueueKeys.removePrefix(keys.reasonsPrefix(), pair.key()),

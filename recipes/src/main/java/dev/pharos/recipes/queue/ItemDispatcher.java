@@ -13,7 +13,7 @@ import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
-import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.queue.QueueStorage.ClaimableItems;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.Multiplexing;
@@ -95,7 +95,7 @@ final class ItemDispatcher {
     ItemDispatcher(QueueContext context) {
         this.context = context;
         this.storage = new QueueStorage(context);
-        this.watcher = new QueueWatcher(context, this::wake);
+        this.watcher = new QueueWatcher();
         this.thread = context.client().dispatcher().serialExecutor();
     }
 
@@ -105,7 +105,7 @@ final class ItemDispatcher {
      * @param deadline in terms of {@link System#nanoTime}; the queue is read at least once
      */
     CompletableFuture<Optional<ClaimedItem>> poll(long deadline) {
-        TakeRequest request = new TakeRequest(deadline);
+        TakeRequest request = new TakeRequest(deadline, new CompletableFuture<>());
         detach(request.served().whenComplete((claim, failure) -> wake()));
         thread.execute(() -> {
             requests.add(request);
@@ -135,7 +135,9 @@ final class ItemDispatcher {
 
     /** Called while no claim is under way. */
     private void settle() {
-        awaitingSettlement.forEach(settled -> takenBack.whenComplete((released, failure) -> settled.complete(null)));
+        for (CompletableFuture<Void> settled : awaitingSettlement) {
+            detach(takenBack.whenComplete((released, failure) -> settled.complete(null)));
+        }
         awaitingSettlement.clear();
     }
 
@@ -272,7 +274,7 @@ final class ItemDispatcher {
             return;
         }
         while (!requests.isEmpty()) {
-            if (requests.remove().serve(item)) {
+            if (requests.remove().served().complete(Optional.of(item))) {
                 return;
             }
         }
@@ -293,7 +295,7 @@ final class ItemDispatcher {
         boolean isTransient = context.session().isTransient(reason);
         requests.stream()
                 .filter(request -> !isTransient || request.millisLeft() <= 0)
-                .forEach(request -> request.refuse(reason));
+                .forEach(request -> request.served().completeExceptionally(reason));
         readLater(RETRY_DELAY_MILLIS);
     }
 
@@ -303,9 +305,6 @@ final class ItemDispatcher {
      * @param deadline in terms of {@link System#nanoTime}
      */
     private record TakeRequest(long deadline, CompletableFuture<Optional<ClaimedItem>> served) {
-        TakeRequest(long deadline) {
-            this(deadline, new CompletableFuture<>());
-        }
 
         long millisLeft() {
             return TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
@@ -316,50 +315,28 @@ final class ItemDispatcher {
             return served.isDone();
         }
 
-        /** Returns whether the call took the item. */
-        boolean serve(ClaimedItem claim) {
-            return served.complete(Optional.of(claim));
-        }
-
         void expireIfLate() {
             if (millisLeft() <= 0) {
                 served.complete(Optional.empty());
             }
-        }
-
-        void refuse(Throwable reason) {
-            served.completeExceptionally(reason);
         }
     }
 
     /**
      * Wakes the dispatchers of idle processes when items arrive. Idle processes wait in a {@link ContenderQueue}, and
      * only the first one watches the work queue: a new item wakes it, it claims its share and leaves, and the next
-     * process watches.
+     * process watches. The dispatcher is woken to read the queue when there may be items, or when it is this process's
+     * turn to watch.
      *
      * <p>The dispatcher owns the fields; events arrive on any thread.
      */
-    private static final class QueueWatcher implements WatchListener {
-        private final QueueContext context;
-        private final QueueKeys keys;
-        private final Runnable onEvent;
-        private @Nullable CompletableFuture<HeadPosition> position;
+    private final class QueueWatcher implements WatchListener {
+        private final QueueKeys keys = context.keys();
+        private @Nullable CompletableFuture<QueuePosition> position;
         private @Nullable Watcher watcher;
 
         /** Whether the servers have ended the watch. */
         private volatile boolean watchEnded;
-
-        /**
-         * Creates a watcher.
-         *
-         * @param onEvent called when there may be items, or when it is this process's turn to watch; the queue must
-         *     be read then
-         */
-        QueueWatcher(QueueContext context, Runnable onEvent) {
-            this.context = context;
-            this.keys = context.keys();
-            this.onEvent = onEvent;
-        }
 
         /**
          * Waits for items.
@@ -367,7 +344,7 @@ final class ItemDispatcher {
          * @param revision a revision at which there were none
          */
         void awaitItems(long revision) {
-            CompletableFuture<HeadPosition> current = position;
+            CompletableFuture<QueuePosition> current = position;
             if (current == null || current.isCompletedExceptionally()) {
                 position =
                         ContenderQueue.of(context.session(), keys.idleQueue()).enter("");
@@ -379,19 +356,19 @@ final class ItemDispatcher {
             }
         }
 
-        private void onPosition(@Nullable HeadPosition first, @Nullable Throwable failure) {
+        private void onPosition(@Nullable QueuePosition first, @Nullable Throwable failure) {
             if (first != null) {
-                detach(first.lost().thenRun(onEvent));
-                onEvent.run();
+                detach(first.lost().thenRun(ItemDispatcher.this::wake));
+                wake();
             } else if (context.session().state() == LeaseState.LOST) {
-                onEvent.run();
+                wake();
             }
         }
 
         @Override
         public void onEvents(WatchBatch batch) {
             if (batch.origin() != Origin.EVENTS || hasClaimable(batch)) {
-                onEvent.run();
+                wake();
             }
         }
 
@@ -428,7 +405,7 @@ final class ItemDispatcher {
             }
             if (position != null) {
                 position.cancel(false);
-                detach(position.thenAccept(HeadPosition::release));
+                detach(position.thenCompose(QueuePosition::release));
                 position = null;
             }
         }

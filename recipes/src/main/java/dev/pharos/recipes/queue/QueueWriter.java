@@ -228,7 +228,6 @@ final class QueueWriter {
      * @param sentAt when that write was sent, in terms of {@link System#nanoTime}
      */
     private record ProducerMarker(String key, long lease, long revision, long sentAt) {
-
         private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
         Compare isUnchanged() {

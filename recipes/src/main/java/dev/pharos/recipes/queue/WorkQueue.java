@@ -37,6 +37,22 @@ import java.util.function.LongFunction;
  * between the clocks of producer and consumer, and the clock that is furthest ahead decides. All items are stored in
  * the memory and on the disk of each member; the queue is meant for thousands of items a second, not for a data stream.
  *
+ * <p><b>Design.</b> An item is a key whose name sorts in the order of delivery. A claim is a second key that is bound
+ * to the consumer's lease, so the item of a dead consumer becomes available in its old position without any cleanup.
+ * Each change of state is one transaction.
+ *
+ * <pre>
+ *   add --&gt; waiting --poll--&gt; claimed --ack--&gt; gone
+ *    |        ^  ^              | | |
+ *    |        |  +--released----+ | +--failed too often--&gt; dead letter --requeue--&gt; waiting
+ *    |        |  +--lease lost----+ |
+ *    +--&gt; delayed &lt;--failed, retryAfter--+
+ * </pre>
+ *
+ * <p>All polls of this object go through one dispatcher, which claims several items at once, so the workers of a
+ * process don't compete with each other. Of the idle processes, only one watches the queue. Pending calls use no
+ * thread, and handlers run on callback threads.
+ *
  * <p>The name of a queue must not be that of another one plus a slash and more. Thread-safe.
  */
 public final class WorkQueue implements AutoCloseable {
@@ -139,13 +155,12 @@ public final class WorkQueue implements AutoCloseable {
 
     public QueueSizes sizes() {
         QueueKeys keys = context.keys();
-        TxnResult counted = context.client()
-                .kv()
-                .commit(Txn.of(
-                        Get.prefix(keys.itemsPrefix()).countOnly(),
-                        Get.prefix(keys.claimsPrefix()).countOnly(),
-                        Get.prefix(keys.delayedPrefix()).countOnly(),
-                        Get.prefix(keys.deadPrefix()).countOnly()));
+        Txn counts = Txn.of(
+                Get.prefix(keys.itemsPrefix()).countOnly(),
+                Get.prefix(keys.claimsPrefix()).countOnly(),
+                Get.prefix(keys.delayedPrefix()).countOnly(),
+                Get.prefix(keys.deadPrefix()).countOnly());
+        TxnResult counted = context.client().kv().commit(counts);
         long claimed = counted.get(1).count();
         return new QueueSizes(
                 counted.get(0).count() - claimed,

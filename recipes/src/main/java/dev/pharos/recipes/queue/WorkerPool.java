@@ -19,13 +19,13 @@ public final class WorkerPool implements AutoCloseable {
     private static final int SETTLE_SECONDS = 5;
 
     private final WorkQueue queue;
+    private final ItemHandler handler;
     private final List<QueueWorker> workers;
 
     WorkerPool(WorkQueue queue, int count, ItemHandler handler) {
         this.queue = queue;
-        this.workers = Stream.generate(() -> new QueueWorker(queue, handler))
-                .limit(count)
-                .toList();
+        this.handler = handler;
+        this.workers = Stream.generate(QueueWorker::new).limit(count).toList();
         workers.forEach(QueueWorker::takeNext);
     }
 
@@ -39,7 +39,8 @@ public final class WorkerPool implements AutoCloseable {
 
     /** Completes when all workers have stopped. Fails if they stopped because the session has ended. */
     public CompletableFuture<Void> terminated() {
-        return CompletableFuture.allOf(workers.stream().map(QueueWorker::ended).toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(
+                workers.stream().map(worker -> worker.ended).toArray(CompletableFuture[]::new));
     }
 
     /**
@@ -49,40 +50,24 @@ public final class WorkerPool implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (workers.stream().anyMatch(QueueWorker::isHandlingOnThisThread)) {
+        if (workers.stream().anyMatch(worker -> Thread.currentThread().equals(worker.handling))) {
             throw new IllegalStateException("a handler would wait for itself if it closed its pool; use closeAsync");
         }
         Futures.await(closeAsync().exceptionally(lost -> null));
     }
 
     /** A worker: claims an item, calls the handler, acknowledges the item, and repeats. Its tasks run one at a time. */
-    private static final class QueueWorker {
+    private final class QueueWorker {
         private static final System.Logger LOG = System.getLogger(QueueWorker.class.getName());
         private static final Duration POLL_TIMEOUT = Duration.ofHours(1);
         private static final int RETRY_DELAY_MILLIS = 1_000;
 
-        private final WorkQueue queue;
-        private final ItemHandler handler;
-        private final Executor thread;
+        private final Executor thread = queue.session().client().dispatcher().serialExecutor();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private volatile @Nullable CompletableFuture<Optional<ClaimedItem>> polling;
         private volatile @Nullable Thread handling;
         private volatile boolean stopped;
         private boolean hasFailed;
-
-        QueueWorker(WorkQueue queue, ItemHandler handler) {
-            this.queue = queue;
-            this.handler = handler;
-            this.thread = queue.session().client().dispatcher().serialExecutor();
-        }
-
-        CompletableFuture<Void> ended() {
-            return ended.copy();
-        }
-
-        boolean isHandlingOnThisThread() {
-            return Thread.currentThread().equals(handling);
-        }
 
         void takeNext() {
             CompletableFuture<Optional<ClaimedItem>> next = queue.pollAsync(POLL_TIMEOUT);

@@ -60,7 +60,6 @@ public final class PersistentKey implements AutoCloseable {
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
     private final Session session;
-
     private final Client client;
     private final OwnWriteTracker tracker;
     private final WriteFence fence;
@@ -107,7 +106,7 @@ public final class PersistentKey implements AutoCloseable {
         this.fence = session.newFence(fencePrefixes);
         this.value = value;
         this.callbacks = client.dispatcher().serialExecutor();
-        this.watcher = client.watchAsync(WatchOptions.key(tracker.key()).withInitialState(), new WatchListener() {
+        this.watcher = client.watchAsync(WatchOptions.key(tracker.key).withInitialState(), new WatchListener() {
             @Override
             public void onEvents(WatchBatch batch) {
                 onBatch(batch);
@@ -223,13 +222,10 @@ public final class PersistentKey implements AutoCloseable {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "the cluster refuses {0}; still trying: {1}",
-                        tracker.key().toUtf8(),
+                        tracker.key.toUtf8(),
                         refusal.get());
             } else if (failure == null) {
-                LOG.log(
-                        System.Logger.Level.INFO,
-                        "the cluster accepts {0} again",
-                        tracker.key().toUtf8());
+                LOG.log(System.Logger.Level.INFO, "the cluster accepts {0} again", tracker.key.toUtf8());
             }
             callbacks.execute(() -> refusalListener.run());
         }
@@ -256,12 +252,12 @@ public final class PersistentKey implements AutoCloseable {
         } else if (newest != null && newest.id() == presentWith) {
             presentWith = 0;
             setState(PersistentKeyState.PRESENT);
-            written.complete(tracker.writtenAt());
+            written.complete(tracker.writtenAt);
         } else if (newest != null) {
             rewrite(PersistentKeyState.PENDING);
         } else if (state == PersistentKeyState.PRESENT) {
             rewrite(PersistentKeyState.PENDING);
-            presentWith = tracker.writtenWith();
+            presentWith = tracker.writtenWith;
         }
     }
 
@@ -357,7 +353,7 @@ public final class PersistentKey implements AutoCloseable {
 
     /** A watch that begins after a restore is never resumed, and never reports the write that the restore has lost. */
     private synchronized void verifyUnlessWatched() {
-        if (watchedRevision < tracker.writtenAt()) {
+        if (watchedRevision < tracker.writtenAt) {
             verify();
         }
     }
@@ -368,11 +364,11 @@ public final class PersistentKey implements AutoCloseable {
 
     /** The cluster may have been restored from a backup that has the lease, but not the last write. */
     private synchronized void verify() {
-        long writtenAt = tracker.writtenAt();
+        long writtenAt = tracker.writtenAt;
         if (writtenAt == 0 || state == PersistentKeyState.CLOSED || released.isDone()) {
             return;
         }
-        detach(client.kv().async().get(Get.key(tracker.key()).keysOnly()).whenComplete((found, failure) -> {
+        detach(client.kv().async().get(Get.key(tracker.key).keysOnly()).whenComplete((found, failure) -> {
             if (failure == null) {
                 if (found.first()
                         .filter(pair -> pair.modRevision() >= writtenAt)
@@ -455,7 +451,7 @@ public final class PersistentKey implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "PersistentKey[" + tracker.key() + ", " + state() + "]";
+        return "PersistentKey[" + tracker.key + ", " + state() + "]";
     }
 
     /**
@@ -477,6 +473,7 @@ public final class PersistentKey implements AutoCloseable {
         /** The revision of the last confirmed write; 0 before. */
         private long writtenAt;
 
+        /** The lease of the last confirmed write. */
         private long writtenWith;
 
         /** The revision of the last known deletion, or write by somebody else. */
@@ -489,10 +486,6 @@ public final class PersistentKey implements AutoCloseable {
             }
             this.key = key;
             this.takesOver = takesOver;
-        }
-
-        Bytes key() {
-            return key;
         }
 
         /** Writes the key, unless somebody else owns it. */
@@ -542,17 +535,8 @@ public final class PersistentKey implements AutoCloseable {
             leases.removeIf(earlier -> earlier != lease);
         }
 
-        /** Returns the lease of the last confirmed write. */
-        long writtenWith() {
-            return writtenWith;
-        }
-
         boolean mayHaveWritten() {
             return !leases.isEmpty();
-        }
-
-        long writtenAt() {
-            return writtenAt;
         }
 
         /** Called when the store's revisions have gone back. A key that was taken over isn't taken over again. */

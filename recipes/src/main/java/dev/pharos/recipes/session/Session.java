@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Limit.</b> Work that continues after the loss isn't stopped. Guard its writes with the condition that the
  * recipe offers.
+ *
+ * <p><b>Design.</b> The client renews the lease; the session decides what follows a loss. It holds at most one lease,
+ * and has at most one request for a lease in flight, which it repeats with a backoff.
+ *
+ * <pre>
+ *   open:            lease --lost--&gt; ended
+ *   openRecovering:  no lease --granted--&gt; lease --lost--&gt; no lease
+ * </pre>
+ *
+ * <p>The state changes under the session's monitor. Calls of the listeners are queued there too, so they arrive on
+ * callback threads in the order of the changes, one at a time. Futures are completed outside the monitor, because they
+ * run the code of their callers. The recipes of a session also share its write fences, so a write that finds the lease
+ * gone reports the loss without waiting for the next renewal.
  *
  * <p>Thread-safe.
  */
@@ -310,7 +324,7 @@ public final class Session implements AutoCloseable {
         synchronized (this) {
             requestFailure = reason;
             failed = request;
-            listeners.forEach(listener -> callbacks.execute(listener::onRequestFailed));
+            notifyListeners(SessionListener::onRequestFailed);
         }
         failed.completeExceptionally(reason);
     }
@@ -362,7 +376,7 @@ public final class Session implements AutoCloseable {
             waitingForLease = lease;
             waitingForRequest = request;
             requestFailure = null;
-            listeners.forEach(listener -> callbacks.execute(() -> listener.onLeaseGranted(granted)));
+            notifyListeners(listener -> listener.onLeaseGranted(granted));
         }
         waitingForLease.complete(granted);
         waitingForRequest.complete(granted);
@@ -388,9 +402,9 @@ public final class Session implements AutoCloseable {
                     : endedWith("its lease was lost: " + reason.description()
                             + "; open another session, or use Session.openRecovering, which gets a new lease");
             request = new CompletableFuture<>();
-            listeners.forEach(listener -> callbacks.execute(() -> listener.onLeaseLost(lostLease, reason)));
+            notifyListeners(listener -> listener.onLeaseLost(lostLease, reason));
             if (!recovering) {
-                notifyEnded();
+                notifyListeners(SessionListener::onSessionEnded);
             }
         }
         if (recovering) {
@@ -399,8 +413,8 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    private void notifyEnded() {
-        listeners.forEach(listener -> callbacks.execute(listener::onSessionEnded));
+    private void notifyListeners(Consumer<SessionListener> event) {
+        listeners.forEach(listener -> callbacks.execute(() -> event.accept(listener)));
     }
 
     private static CompletableFuture<KeepAliveLease> endedWith(String reason) {
@@ -422,7 +436,7 @@ public final class Session implements AutoCloseable {
             held = null;
             last = lease;
             if (!last.isCompletedExceptionally()) {
-                notifyEnded();
+                notifyListeners(SessionListener::onSessionEnded);
             }
             lease = endedWith("it was closed");
             waitingForRequest = request;

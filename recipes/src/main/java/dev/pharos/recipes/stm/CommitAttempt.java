@@ -39,8 +39,8 @@ final class CommitAttempt {
         this.committer = committer;
         this.isolation = isolation;
         this.guards = guards;
-        this.readSet = done.readSet();
-        this.writes = done.writes();
+        this.readSet = done.readSet;
+        this.writes = done.writes;
     }
 
     /**

@@ -118,13 +118,13 @@ public final class Stm {
     private <R extends @Nullable Object> R run(Function<Transaction, R> function, BooleanSupplier isWanted) {
         FairTurn turn = new FairTurn(client);
         try {
-            return run(function, isWanted, turn);
+            return attemptUntilCommitted(function, isWanted, turn);
         } finally {
             Futures.awaitUninterruptibly(turn.end());
         }
     }
 
-    private <R extends @Nullable Object> R run(
+    private <R extends @Nullable Object> R attemptUntilCommitted(
             Function<Transaction, R> function, BooleanSupplier isWanted, FairTurn turn) {
         RetryingCommitter committer = new RetryingCommitter(client);
         RetryBackoff backoff = new RetryBackoff(MAX_DELAY);

@@ -15,8 +15,8 @@ import java.util.Optional;
  * until the function returns. Belongs to the thread that runs the function, while it runs.
  */
 public final class Transaction {
-    private final ReadSet readSet;
-    private final Map<Bytes, PendingWrite> writes = new LinkedHashMap<>();
+    final ReadSet readSet;
+    final Map<Bytes, PendingWrite> writes = new LinkedHashMap<>();
 
     Transaction(ReadSet readSet) {
         this.readSet = readSet;
@@ -55,14 +55,6 @@ public final class Transaction {
 
     public void delete(Bytes key) {
         writes.put(key, new PendingWrite(Optional.empty(), Delete.key(key)));
-    }
-
-    ReadSet readSet() {
-        return readSet;
-    }
-
-    Map<Bytes, PendingWrite> writes() {
-        return writes;
     }
 
     /**

@@ -15,7 +15,7 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
-import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.session.Session;
@@ -33,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,14 +58,14 @@ import org.jspecify.annotations.Nullable;
 public final class Topic {
     private final TopicStorage storage;
     private final TopicKeys keys;
-    private final TopicPublisher publisher;
-    private final SegmentRotator rotator;
+    private final SegmentRotator rotator = new SegmentRotator();
+
+    /** The number of the last known current segment; 0 if it isn't known. */
+    private volatile long segment;
 
     private Topic(TopicStorage storage) {
         this.storage = storage;
         this.keys = storage.keys();
-        this.publisher = new TopicPublisher(storage);
-        this.rotator = new SegmentRotator(storage);
     }
 
     /**
@@ -99,7 +98,7 @@ public final class Topic {
         if (SegmentRotator.isDue()) {
             detach(rotator.rotate());
         }
-        return publisher.publish(value);
+        return append(value);
     }
 
     /**
@@ -109,7 +108,7 @@ public final class Topic {
     public Subscription subscribe(StartPosition start, TopicListener listener) {
         TopicConsumer consumer = new TopicConsumer(storage, listener, offset -> {}, listener::onEnd);
         consumer.start(offsetBefore(start));
-        return consumer::stop;
+        return () -> detach(consumer.stop());
     }
 
     /**
@@ -124,7 +123,7 @@ public final class Topic {
         Txn creation = Txn.when(Compare.absent(offsetKey))
                 .then(Put.of(offsetKey, TopicKeys.manualOffset(offsetBefore(StartPosition.EARLIEST))));
         Futures.await(storage.commitWithRetries(creation));
-        GroupMember member = new GroupMember(storage, session, group, listener);
+        GroupMember member = new GroupMember(session, group, listener);
         member.join();
         return member;
     }
@@ -182,70 +181,54 @@ public final class Topic {
     }
 
     /**
-     * Publishes messages to the current segment. Publishers don't conflict with each other, because the only condition
-     * is that the segment isn't closed. If it is, a message that wasn't written by then never will be, and goes to the
+     * Writes a message to the current segment. Publishers don't conflict with each other, because the only condition is
+     * that the segment isn't closed. If it is, a message that wasn't written by then never will be, and goes to the
      * next segment.
      */
-    private static final class TopicPublisher {
-        private final TopicStorage storage;
-        private final TopicKeys keys;
-
-        /** The number of the last known current segment; 0 if it isn't known. */
-        private volatile long segment;
-
-        TopicPublisher(TopicStorage storage) {
-            this.storage = storage;
-            this.keys = storage.keys();
+    private CompletableFuture<Long> append(Bytes value) {
+        long current = segment;
+        if (current == 0) {
+            return findSegment().thenCompose(found -> append(value));
         }
-
-        CompletableFuture<Long> publish(Bytes value) {
-            long current = segment;
-            if (current == 0) {
-                return findSegment().thenCompose(found -> publish(value));
+        Bytes key = Bytes.fromUtf8(keys.newMessageKey(current));
+        Txn txn = Txn.when(storage.isCurrent(current))
+                .and(Compare.absent(key))
+                .then(Put.of(key, value))
+                .otherwise(
+                        Get.key(key).keysOnly(), Get.key(keys.segment(current)).keysOnly());
+        return storage.commitWithRetries(txn).thenCompose(response -> {
+            Optional<Long> offset = offset(response);
+            if (offset.isPresent()) {
+                return CompletableFuture.completedFuture(offset.get());
             }
-            Bytes key = Bytes.fromUtf8(keys.newMessageKey(current));
-            Txn txn = Txn.when(storage.isCurrent(current))
-                    .and(Compare.absent(key))
-                    .then(Put.of(key, value))
-                    .otherwise(
-                            Get.key(key).keysOnly(),
-                            Get.key(keys.segment(current)).keysOnly());
-            return storage.commitWithRetries(txn).thenCompose(response -> {
-                Optional<Long> offset = offset(response);
-                if (offset.isPresent()) {
-                    return CompletableFuture.completedFuture(offset.get());
-                }
-                segment = 0;
-                return publish(value);
-            });
-        }
+            segment = 0;
+            return append(value);
+        });
+    }
 
-        /** Empty if the message wasn't published and won't be. */
-        private static Optional<Long> offset(RetryResult<TxnResult> response) {
-            TxnResult result = response.value();
-            if (result.succeeded()) {
-                return Optional.of(result.revision());
-            }
-            Optional<Long> earlier = result.get(0).first().map(KeyValue::createRevision);
-            if (earlier.isEmpty()
-                    && response.ambiguous()
-                    && result.get(1).first().isEmpty()) {
-                throw RetryingCall.unknownOutcome(
-                        "and the segment that would show whether the message was published has been deleted");
-            }
-            return earlier;
+    /** Empty if the message wasn't published and won't be. */
+    private static Optional<Long> offset(RetryResult<TxnResult> response) {
+        TxnResult result = response.value();
+        if (result.succeeded()) {
+            return Optional.of(result.revision());
         }
+        Optional<Long> earlier = result.get(0).first().map(KeyValue::createRevision);
+        if (earlier.isEmpty() && response.ambiguous() && result.get(1).first().isEmpty()) {
+            throw RetryingCall.unknownOutcome(
+                    "and the segment that would show whether the message was published has been deleted");
+        }
+        return earlier;
+    }
 
-        private CompletableFuture<?> findSegment() {
-            return storage.commitWithRetries(Txn.of(storage.allSegments().keysOnly()))
-                    .thenCompose(response -> {
-                        segment = response.value().get(0).keyValues().stream()
-                                .mapToLong(keys::segment)
-                                .max()
-                                .orElse(0);
-                        return segment == 0 ? storage.startSegment(1) : CompletableFuture.completedFuture(null);
-                    });
-        }
+    private CompletableFuture<?> findSegment() {
+        return storage.commitWithRetries(Txn.of(storage.allSegments().keysOnly()))
+                .thenCompose(response -> {
+                    segment = response.value().get(0).keyValues().stream()
+                            .mapToLong(keys::segment)
+                            .max()
+                            .orElse(0);
+                    return segment == 0 ? storage.startSegment(1) : CompletableFuture.completedFuture(null);
+                });
     }
 
     /**
@@ -253,16 +236,8 @@ public final class Topic {
      * messages altogether, however many publishers there are. If several run it at once, each step is still executed
      * once.
      */
-    private static final class SegmentRotator {
+    private final class SegmentRotator {
         private static final int MESSAGES_PER_RUN = 200;
-
-        private final TopicStorage storage;
-        private final TopicKeys keys;
-
-        SegmentRotator(TopicStorage storage) {
-            this.storage = storage;
-            this.keys = storage.keys();
-        }
 
         static boolean isDue() {
             return ThreadLocalRandom.current().nextInt(MESSAGES_PER_RUN) == 0;
@@ -344,10 +319,9 @@ public final class Topic {
      * A member of a consumer group. The members wait in a queue, and the first one consumes. When it loses that
      * position against its will, it enters the queue again.
      */
-    private static final class GroupMember implements Subscription {
+    private final class GroupMember implements Subscription {
         private static final long RETRY_DELAY_MILLIS = 500;
 
-        private final TopicStorage storage;
         private final Session session;
         private final String group;
         private final TopicListener listener;
@@ -358,8 +332,7 @@ public final class Topic {
 
         private volatile boolean closed;
 
-        GroupMember(TopicStorage storage, Session session, String group, TopicListener listener) {
-            this.storage = storage;
+        GroupMember(Session session, String group, TopicListener listener) {
             this.session = session;
             this.group = group;
             this.listener = listener;
@@ -367,15 +340,14 @@ public final class Topic {
         }
 
         void join() {
-            CompletableFuture<HeadPosition> position = ContenderQueue.of(
-                            session, storage.keys().memberQueue(group))
-                    .enter("");
+            CompletableFuture<QueuePosition> position =
+                    ContenderQueue.of(session, keys.memberQueue(group)).enter("");
             setStopAction(() -> position.cancel(false));
             detach(position.thenCompose(this::consume)
                     .whenCompleteAsync((done, failure) -> afterConsuming(failure), thread));
         }
 
-        private CompletableFuture<Void> consume(HeadPosition position) {
+        private CompletableFuture<Void> consume(QueuePosition position) {
             ActiveConsumer consumer = new ActiveConsumer(storage, group, position, listener);
             setStopAction(consumer::stop);
             return consumer.start();
@@ -407,50 +379,6 @@ public final class Topic {
         public void close() {
             closed = true;
             stopAction.run();
-        }
-
-        /**
-         * The active consumer of a group: consumes from the group's offset on, as long as it holds the first position
-         * in the queue of members. Thread-safe.
-         */
-        private static final class ActiveConsumer {
-            private final HeadPosition position;
-            private final OffsetCommitter committer;
-            private final TopicConsumer consumer;
-            private final CompletableFuture<Void> result = new CompletableFuture<>();
-
-            ActiveConsumer(TopicStorage storage, String group, HeadPosition position, TopicListener listener) {
-                this.position = position;
-                this.committer = new OffsetCommitter(storage, group, position, this::stop);
-                this.consumer = new TopicConsumer(storage, listener, committer::commit, result::completeExceptionally);
-            }
-
-            /**
-             * Starts to consume. Completes when the listener has returned, the offset is stored, and the next member
-             * can take over.
-             */
-            CompletableFuture<Void> start() {
-                detach(position.lost().thenRun(this::stop));
-                detach(committer.read().whenComplete((offset, failure) -> {
-                    if (failure == null) {
-                        consumer.start(offset);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                }));
-                return result.handle((nothing, failure) -> consumer.stop()
-                                .thenCompose(stopped -> committer.whenStored())
-                                .thenRun(position::release)
-                                .thenCompose(left -> result))
-                        .thenCompose(Function.identity());
-            }
-
-            /** Stops calling the listener. */
-            void stop() {
-                committer.close();
-                detach(consumer.stop());
-                result.complete(null);
-            }
         }
     }
 

@@ -15,7 +15,6 @@ import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.internal.retry.RetryingCall;
-import dev.pharos.recipes.topic.TopicConsumer.TopicPageReader.Page;
 import dev.pharos.recipes.topic.TopicStorage.Segment;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -70,7 +69,7 @@ final class TopicConsumer {
         this.listener = listener;
         this.onDelivered = onDelivered;
         this.onRefused = onRefused;
-        this.reader = new TopicPageReader(storage);
+        this.reader = new TopicPageReader();
         this.thread = storage.client().dispatcher().serialExecutor();
     }
 
@@ -96,7 +95,7 @@ final class TopicConsumer {
                         thread));
     }
 
-    private void process(Page page) {
+    private void process(TopicPageReader.Page page) {
         if (page.isEnd()) {
             watch = new MessageWatch(page.revision() + 1);
             if (stopped) {
@@ -202,7 +201,7 @@ final class TopicConsumer {
      * Reads a topic page by page. The servers sort within a segment, and segments are read by their numbers, so the
      * cost of a page depends on the size of its segment, not of the topic. For one read at a time.
      */
-    static final class TopicPageReader {
+    private final class TopicPageReader {
         private static final int MAX_MESSAGES = 500;
         private static final int TARGET_PAGE_BYTES = 1 << 20;
 
@@ -218,19 +217,13 @@ final class TopicConsumer {
             }
         }
 
-        private final TopicStorage storage;
-        private final TopicKeys keys;
+        private final TopicKeys keys = storage.keys();
 
         /** The number of the segment to read next; 0 if it isn't known. */
         private long segment;
 
         /** Starts small, because messages may be large. */
         private int pageSize = 10;
-
-        TopicPageReader(TopicStorage storage) {
-            this.storage = storage;
-            this.keys = storage.keys();
-        }
 
         CompletableFuture<Page> readAfter(long offset) {
             if (segment == 0) {
@@ -244,7 +237,7 @@ final class TopicConsumer {
                             .limit(pageSize),
                     Get.key(keys.segment(segment)).keysOnly(),
                     Get.key(keys.segment(segment + 1)).keysOnly());
-            return storage.client().kv().async().commit(request).thenCompose(response -> read(offset, response));
+            return storage.kv().commit(request).thenCompose(response -> read(offset, response));
         }
 
         private CompletableFuture<Page> read(long offset, TxnResult response) {
@@ -283,7 +276,7 @@ final class TopicConsumer {
 
         /** Continues with the last segment that isn't younger than the offset, or with the oldest one. */
         private CompletableFuture<Page> findSegment(long offset) {
-            return storage.client().kv().async().get(storage.allSegments()).thenCompose(response -> {
+            return storage.kv().get(storage.allSegments()).thenCompose(response -> {
                 List<Segment> all = storage.segments(response);
                 if (all.isEmpty()) {
                     return CompletableFuture.completedFuture(

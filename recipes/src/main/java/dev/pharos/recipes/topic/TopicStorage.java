@@ -1,6 +1,7 @@
 package dev.pharos.recipes.topic;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Get;
@@ -31,10 +32,13 @@ record TopicStorage(Client client, TopicKeys keys) {
      */
     record Segment(long number, long revision, Instant startedAt) {}
 
+    AsyncKv kv() {
+        return client.kv().async();
+    }
+
     /** Commits an idempotent transaction, and retries it for 30 seconds. */
     CompletableFuture<RetryResult<TxnResult>> commitWithRetries(Txn txn) {
-        return RetryingCall.start(
-                client, Timeouts.notExpired(TIMEOUT), () -> client.kv().async().commit(txn));
+        return RetryingCall.start(client, Timeouts.notExpired(TIMEOUT), () -> kv().commit(txn));
     }
 
     Get allSegments() {
@@ -54,8 +58,8 @@ record TopicStorage(Client client, TopicKeys keys) {
 
     /** Starts a segment, which closes the one before. Does nothing if another publisher has started it. */
     CompletableFuture<?> startSegment(long number) {
-        Compare first = Compare.createRevision(Bytes.fromUtf8(keys.segmentsPrefix()), Operator.EQUAL, 0)
-                .forAll(KeyRange.prefix(Bytes.fromUtf8(keys.segmentsPrefix())));
+        Bytes segments = Bytes.fromUtf8(keys.segmentsPrefix());
+        Compare first = Compare.createRevision(segments, Operator.EQUAL, 0).forAll(KeyRange.prefix(segments));
         Txn start = number == 1 ? Txn.when(first) : Txn.when(isCurrent(number - 1));
         return commitWithRetries(
                 start.then(Put.of(keys.segment(number), Instant.now().toString())));

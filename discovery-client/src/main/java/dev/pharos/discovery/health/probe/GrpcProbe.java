@@ -1,5 +1,6 @@
 package dev.pharos.discovery.health.probe;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.Int32Value;
 import com.google.protobuf.StringValue;
 import io.grpc.CallOptions;
@@ -13,7 +14,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import org.jspecify.annotations.Nullable;
 
-/** Queries gRPC's standard health service, {@code grpc.health.v1}. Thread-safe: guarded by this object's monitor. */
+/** Queries gRPC's standard health service, {@code grpc.health.v1}. Thread-safe. */
 public final class GrpcProbe implements Probe {
     /**
      * The messages of {@code Check}: request and response have a single field each, and so are encoded like these two
@@ -36,7 +37,11 @@ public final class GrpcProbe implements Probe {
     private final String target;
     private final String service;
     private final ChannelCredentials credentials;
+
+    @GuardedBy("this")
     private @Nullable ManagedChannel channel;
+
+    @GuardedBy("this")
     private boolean closed;
 
     private GrpcProbe(String target, String service, ChannelCredentials credentials) {

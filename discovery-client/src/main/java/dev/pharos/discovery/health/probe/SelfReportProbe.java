@@ -1,20 +1,28 @@
 package dev.pharos.discovery.health.probe;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
  * Health that a part of the program reports itself, for what can't be checked from outside: that a consumer makes
- * progress, or that a cache is filled. Consul calls this a TTL check. Failing until the first report. Thread-safe:
- * guarded by this object's monitor. Reports are cheap.
+ * progress, or that a cache is filled. Consul calls this a TTL check. Failing until the first report. Thread-safe.
+ * Reports are cheap.
  */
 public final class SelfReportProbe implements Probe {
     private final long ttlNanos;
     private final LongSupplier clock;
 
+    @GuardedBy("this")
     private ProbeResult latest = ProbeResult.failing("has not reported yet");
+
+    @GuardedBy("this")
     private long reportedNanos;
+
+    @GuardedBy("this")
     private boolean isExpired;
+
+    @GuardedBy("this")
     private Runnable onChange = () -> {};
 
     SelfReportProbe(Duration ttl, LongSupplier clock) {

@@ -71,7 +71,7 @@ public final class ConfigFollower implements AutoCloseable {
         void apply(SortedMap<String, ConfigEntry> files);
 
         /** Returns why the program isn't healthy. */
-        Optional<String> illness();
+        Optional<String> healthProblem();
 
         /** Returns what else its operator should know about its configuration. */
         default String remark() {
@@ -162,14 +162,14 @@ public final class ConfigFollower implements AutoCloseable {
      * Adds the files of some scopes: those of the cluster, or else those of the last good copy. The scopes are followed
      * even if this fails.
      *
-     * @param patience for how long to try again while servers neither answer nor refuse the connection
+     * @param timeout for how long to try again while servers neither answer nor refuse the connection
      * @param check throws an {@link InvalidConfigException} for files that the program can't use
      * @param warnings is told if the copy is used, and why
      * @throws CallFailedException if the cluster refuses, or can't be reached and there is no copy
      */
     public void load(
             List<ConfigScope> added,
-            Duration patience,
+            Duration timeout,
             Consumer<SortedMap<String, ConfigEntry>> check,
             Consumer<String> warnings) {
         if (scopes.isEmpty()) {
@@ -184,7 +184,7 @@ public final class ConfigFollower implements AutoCloseable {
             return;
         }
         try {
-            View view = readPatiently(added, patience);
+            View view = readWithRetries(added, timeout);
             SortedMap<String, ConfigEntry> files = select(added, ConfigMarker.resolve(view.keys(), ""));
             fallback.ifPresent(kept -> requireNotRefused(kept, added, files));
             check.accept(files);
@@ -203,10 +203,10 @@ public final class ConfigFollower implements AutoCloseable {
     /**
      * Makes the next start use the last good copy, because this one couldn't bind what it has loaded.
      *
-     * @param isCure whether the files of the copy would have helped
+     * @param wouldHelp whether the files of the copy would have helped
      */
-    public void refuseLoaded(Predicate<SortedMap<String, ConfigEntry>> isCure) {
-        copy.filter(kept -> isCure.test(kept.files())).ifPresent(kept -> save(kept.refusing(stable)));
+    public void refuseLoaded(Predicate<SortedMap<String, ConfigEntry>> wouldHelp) {
+        copy.filter(kept -> wouldHelp.test(kept.files())).ifPresent(kept -> save(kept.refusing(stable)));
     }
 
     private Optional<LastGoodCopy> loadCopy(Consumer<String> warnings) {
@@ -254,8 +254,8 @@ public final class ConfigFollower implements AutoCloseable {
         return selected;
     }
 
-    private View readPatiently(List<ConfigScope> of, Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    private View readWithRetries(List<ConfigScope> of, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             try {
                 return readConsistently(of);
@@ -348,7 +348,7 @@ public final class ConfigFollower implements AutoCloseable {
             Future<?> unused = thread.schedule(
                     () -> {
                         isScheduled.set(false);
-                        if (!look(program::apply, reports::update)) {
+                        if (!offerAndReport(program::apply, reports::update)) {
                             schedule(program, reports, RETRY_DELAY);
                         }
                     },
@@ -361,9 +361,9 @@ public final class ConfigFollower implements AutoCloseable {
     public void poll(Consumer<SortedMap<String, ConfigEntry>> program) {
         try {
             readConsistently(scopes);
-            look(program, (questions, state) -> {});
+            offerAndReport(program, (questions, state) -> {});
         } catch (CallFailedException failure) {
-            note(describe(failure));
+            setProblem(describe(failure));
         }
     }
 
@@ -375,7 +375,7 @@ public final class ConfigFollower implements AutoCloseable {
     }
 
     /** Returns false if it must be tried again. */
-    private boolean look(
+    private boolean offerAndReport(
             Consumer<SortedMap<String, ConfigEntry>> program,
             BiConsumer<Map<String, ConfigQuestion>, ConfigReport.State> reports) {
         if (!caches.values().stream().allMatch(PrefixCache::isReady)) {
@@ -388,7 +388,7 @@ public final class ConfigFollower implements AutoCloseable {
                 view = readConsistently(scopes);
             }
             String trial = trialOf(view);
-            take(select(scopes, ConfigMarker.resolve(view.keys(), trial)), trial, view.revision(), program);
+            offerIfNew(select(scopes, ConfigMarker.resolve(view.keys(), trial)), trial, view.revision(), program);
             String newest = inUse.entrySet().stream()
                     .max(Comparator.comparingLong(file -> file.getValue().revision()))
                     .map(Map.Entry::getKey)
@@ -399,7 +399,7 @@ public final class ConfigFollower implements AutoCloseable {
             return true;
         } catch (CallFailedException failure) {
             if (!failure.isClientClosed()) {
-                note(describe(failure));
+                setProblem(describe(failure));
             }
             return false;
         }
@@ -409,7 +409,7 @@ public final class ConfigFollower implements AutoCloseable {
         return !contents.equals(ConfigEntry.values(inUse)) && !refused.equals(Optional.of(contents));
     }
 
-    private void take(
+    private void offerIfNew(
             SortedMap<String, ConfigEntry> wanted,
             String trial,
             long revision,
@@ -486,7 +486,7 @@ public final class ConfigFollower implements AutoCloseable {
         }
     }
 
-    private void note(String newProblem) {
+    private void setProblem(String newProblem) {
         if (!newProblem.equals(problem) && refused.isEmpty()) {
             problem = newProblem;
             LOG.log(WARNING, "Keeping the configuration as it is, because {0}", newProblem);

@@ -1,5 +1,6 @@
 package dev.pharos.recipes.internal.config;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.formats.internal.config.ConfigQuestion;
 import dev.pharos.formats.internal.config.ConfigReport;
@@ -37,16 +38,18 @@ final class ConfigReporter implements AutoCloseable {
     private final Bytes key;
     private final ConfigFollower.Program program;
     private final ScheduledExecutorService thread = ConfigFollower.newThread("pharos-config-report");
-    private final AtomicBoolean isWoken = new AtomicBoolean();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
     private volatile Asked asked = new Asked(Map.of(), new ConfigReport.State(0, "", "", "", ""));
 
     // Owned by the thread.
     private final Map<String, Long> dueNanos = new HashMap<>();
-    private Future<?> nextLook = CompletableFuture.completedFuture(null);
+    private Future<?> nextAnswer = CompletableFuture.completedFuture(null);
     private Bytes written = Bytes.EMPTY;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private @Nullable Session session;
+
+    @GuardedBy("this")
     private @Nullable PersistentKey report;
 
     ConfigReporter(Client client, String key, ConfigFollower.Program program) {
@@ -59,14 +62,14 @@ final class ConfigReporter implements AutoCloseable {
     void update(Map<String, ConfigQuestion> questions, ConfigReport.State state) {
         boolean wasAsked = !asked.questions().isEmpty();
         asked = new Asked(questions, state);
-        if ((wasAsked || !questions.isEmpty()) && isWoken.compareAndSet(false, true)) {
-            thread.execute(this::look);
+        if ((wasAsked || !questions.isEmpty()) && isScheduled.compareAndSet(false, true)) {
+            thread.execute(this::answerDueQuestions);
         }
     }
 
-    private void look() {
-        isWoken.set(false);
-        nextLook.cancel(false);
+    private void answerDueQuestions() {
+        isScheduled.set(false);
+        nextAnswer.cancel(false);
         Asked now = asked;
         long nanos = System.nanoTime();
         long volunteerAt = nanos + volunteerDelayNanos();
@@ -93,7 +96,7 @@ final class ConfigReporter implements AutoCloseable {
                     .map(due -> due - nanos)
                     .filter(wait -> wait > 0)
                     .reduce(HEALTH_INTERVAL_NANOS, Math::min);
-            nextLook = thread.schedule(this::look, delay, TimeUnit.NANOSECONDS);
+            nextAnswer = thread.schedule(this::answerDueQuestions, delay, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -112,7 +115,11 @@ final class ConfigReporter implements AutoCloseable {
             return;
         }
         Bytes value = new ConfigReport(
-                        program.instance(), questions, now.state(), illness().orElse(""), program.remark())
+                        program.instance(),
+                        questions,
+                        now.state(),
+                        healthProblem().orElse(""),
+                        program.remark())
                 .encode();
         synchronized (this) {
             if (report == null && !thread.isShutdown()) {
@@ -125,9 +132,9 @@ final class ConfigReporter implements AutoCloseable {
         written = value;
     }
 
-    private Optional<String> illness() {
+    private Optional<String> healthProblem() {
         try {
-            return program.illness();
+            return program.healthProblem();
         } catch (RuntimeException failure) {
             return Optional.of("its health check has failed: " + failure);
         }

@@ -27,23 +27,20 @@ final class Contender {
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
     private final ContenderQueue queue;
-    private final ContenderKeys keys;
+    private final QueuePosition position;
     private final WaitLimit limit;
-    private final CompletableFuture<Optional<HeadPosition>> result;
-
-    /** The create revision of the keys. */
-    private long revision;
+    private final CompletableFuture<Optional<QueuePosition>> result;
 
     /** For watches of the predecessor that the servers ended. */
     private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
 
     Contender(
             ContenderQueue queue,
-            ContenderKeys keys,
+            QueuePosition position,
             WaitLimit limit,
-            CompletableFuture<Optional<HeadPosition>> result) {
+            CompletableFuture<Optional<QueuePosition>> result) {
         this.queue = queue;
-        this.keys = keys;
+        this.position = position;
         this.limit = limit;
         this.result = result;
     }
@@ -62,24 +59,24 @@ final class Contender {
      * @param onlyIfEmpty for a contender that will not wait; its keys would only be in the way of others
      */
     private void enter(String value, boolean onlyIfEmpty, Consumer<SessionLostException> onLeaseLost) {
-        Txn entry = Txn.when(Compare.absent(keys.key()))
-                .then(keys.client().hasOwnCalls() ? queue.count() : queue.getLast())
-                .then(keys.puts(value))
-                .otherwise(Get.key(keys.key()));
+        Txn entry = Txn.when(Compare.absent(position.key()))
+                .then(position.client().hasOwnCalls() ? queue.count() : queue.getLast())
+                .then(position.puts(value))
+                .otherwise(Get.key(position.key()));
         if (onlyIfEmpty) {
             entry = entry.and(queue.isEmpty()).otherwise(queue.getLast());
         }
-        CompletableFuture<TxnResult> written = handOver(keys.write(entry, this::mayRetry));
-        detach(result.whenComplete((position, failure) -> {
+        CompletableFuture<TxnResult> written = handOver(position.write(entry, this::mayRetry));
+        detach(result.whenComplete((first, failure) -> {
             if (failure != null) {
-                detach(written.whenComplete((response, none) -> keys.release()));
+                detach(written.whenComplete((response, none) -> detach(position.releaseAndWake())));
             }
         }));
         detach(written.whenComplete((response, failure) -> {
             if (failure == null) {
                 then(written, entered -> onEntered(entered, () -> enter(value, false, onLeaseLost)));
             } else if (CompletionCause.of(failure) instanceof SessionLostException lost) {
-                detach(keys.release());
+                detach(position.releaseAndWake());
                 onLeaseLost.accept(lost);
             } else {
                 fail(failure);
@@ -89,15 +86,15 @@ final class Contender {
 
     /** @param enterAnyway for a queue that is empty apart from the keys of nested queues */
     private void onEntered(TxnResult response, Runnable enterAnyway) {
-        detach(keys.lost().thenRun(() -> fail(keys.lossException())));
+        detach(position.lost().thenRun(() -> fail(position.lossException())));
         if (response.succeeded()) {
-            revision = response.revision();
+            position.onWritten(response.revision());
             awaitOlder(response.get(0));
         } else if (response.get(0).first().isPresent()) {
-            revision = response.get(0).first().get().createRevision();
+            position.onWritten(response.get(0).first().get().createRevision());
             checkPosition();
         } else if (queue.lastContender(response.get(1)).isPresent()) {
-            keys.discard();
+            position.discard();
             result.complete(Optional.empty());
         } else {
             enterAnyway.run();
@@ -105,7 +102,7 @@ final class Contender {
     }
 
     private <T> CompletableFuture<T> handOver(CompletableFuture<T> step) {
-        return limit.isBlocking() ? step : keys.client().dispatcher().dispatch(step);
+        return limit.isBlocking() ? step : position.client().dispatcher().dispatch(step);
     }
 
     private <T> void then(CompletableFuture<T> step, Consumer<T> next) {
@@ -129,7 +126,7 @@ final class Contender {
     }
 
     private void succeed() {
-        result.complete(Optional.of(new HeadPosition(keys, revision)));
+        result.complete(Optional.of(position));
     }
 
     private void awaitOlder(GetResult older) {
@@ -138,10 +135,10 @@ final class Contender {
             succeed();
         } else if (limit.isReached()) {
             checkPosition();
-        } else if (keys.client().hasOwnCalls()) {
+        } else if (position.client().hasOwnCalls()) {
             awaitTurn();
         } else if (last.isPresent()) {
-            awaitPredecessor(last.get(), revision);
+            awaitPredecessor(last.get(), position.revision());
         } else {
             checkPosition();
         }
@@ -161,18 +158,18 @@ final class Contender {
             return;
         }
         boolean isLastCheck = limit.isReached();
-        Txn request = Txn.of(Get.key(keys.key()), olderKeys.createdBetween(0, revision - 1));
-        then(keys.commitWithRetries(request, this::mayRetry), response -> {
+        Txn request = Txn.of(Get.key(position.key()), olderKeys.createdBetween(0, position.revision() - 1));
+        then(position.commitWithRetries(request, this::mayRetry), response -> {
             Optional<KeyValue> predecessor = queue.lastContender(response.get(1));
             if (!isOwnKey(response.get(0))) {
                 fail(new SessionLostException(
-                        "another client deleted the key while it was waiting in the queue: " + keys.key()));
+                        "another client deleted the key while it was waiting in the queue: " + position.key()));
             } else if (predecessor.isEmpty() && response.get(1).hasMore()) {
                 checkPosition(queue.getAllInReverse());
             } else if (predecessor.isEmpty() || (isLastCheck && queue.isAdvisory())) {
                 succeed();
             } else if (isLastCheck) {
-                detach(new HeadPosition(keys, revision).leave().thenRun(() -> result.complete(Optional.empty())));
+                detach(position.leave().thenRun(() -> result.complete(Optional.empty())));
             } else {
                 awaitPredecessor(predecessor.get(), response.revision());
             }
@@ -180,12 +177,14 @@ final class Contender {
     }
 
     private boolean isOwnKey(GetResult response) {
-        return response.first().filter(key -> key.createRevision() == revision).isPresent();
+        return response.first()
+                .filter(key -> key.createRevision() == position.revision())
+                .isPresent();
     }
 
     /** A Pharos server waits for the contender. If that fails, the contender finds out why, and waits by itself. */
     private void awaitTurn() {
-        CompletableFuture<?> turn = queue.awaitTurn(keys.key(), revision);
+        CompletableFuture<?> turn = queue.awaitTurn(position.key(), position.revision());
         cancelAtTheEnd(turn);
         detach(handOver(turn).whenComplete((response, failure) -> {
             if (failure == null) {
@@ -198,7 +197,7 @@ final class Contender {
 
     private void awaitPredecessor(KeyValue predecessor, long readRevision) {
         WatchOptions key = WatchOptions.key(predecessor.key()).fromRevision(readRevision + 1);
-        CompletableFuture<Void> deletion = FirstMatchingEvent.await(keys.client(), key, WatchEvent::isDelete);
+        CompletableFuture<Void> deletion = FirstMatchingEvent.await(position.client(), key, WatchEvent::isDelete);
         cancelAtTheEnd(deletion);
         detach(deletion.whenComplete((nothing, failure) -> {
             if (failure == null || deletion.isCancelled()) {
@@ -212,7 +211,7 @@ final class Contender {
     }
 
     private void cancelAtTheEnd(CompletableFuture<?> wait) {
-        detach(result.whenComplete((position, failure) -> wait.cancel(false)));
+        detach(result.whenComplete((first, failure) -> wait.cancel(false)));
         limit.whenReached(() -> wait.cancel(false));
     }
 }

@@ -29,6 +29,21 @@ import java.util.concurrent.atomic.AtomicLong;
  * etcd's Go client and of {@code etcdctl} wait in the same queue. Keys with a further slash belong to other queues, so
  * {@code a} and {@code a/b} are independent. The Go client also waits for those keys, which delays it but is safe.
  *
+ * <p><b>Design.</b> The store has all state, and this object only describes the keys. Each call of {@link #enter}
+ * starts a {@link Contender}, which writes the keys of a {@link QueuePosition} and counts the older keys in the same
+ * transaction, so an uncontended call needs one request. Otherwise a Pharos member waits for the contender's turn, or
+ * the contender watches its predecessor and then reads the queue again, because the predecessor may only have given up.
+ *
+ * <pre>
+ *   enter --key written--&gt; waits for its predecessor --it is gone--&gt; QueuePosition --release--&gt; gone
+ *     |                       |
+ *     +-----------------------+--cancelled, failed, session lost--&gt; deletes its key --&gt; gone
+ * </pre>
+ *
+ * <p>Create revisions only grow, so nobody can get ahead of a contender that is first. A key that is left behind would
+ * block everybody, so keys are bound to the session's lease, written through a {@link WriteFence}, and deleted with
+ * retries. A waiting contender uses no thread; only {@link WaitLimit} blocks.
+ *
  * <p>Immutable and thread-safe.
  */
 public final class ContenderQueue {
@@ -98,8 +113,9 @@ public final class ContenderQueue {
     }
 
     /** Enters the queue and waits indefinitely; see {@link #enter(String, WaitLimit)}. */
-    public CompletableFuture<HeadPosition> enter(String value) {
-        return ReleasingFutures.map(enter(value, WaitLimit.none()), Optional::orElseThrow, HeadPosition::release);
+    public CompletableFuture<QueuePosition> enter(String value) {
+        return ReleasingFutures.map(
+                enter(value, WaitLimit.none()), Optional::orElseThrow, unwanted -> detach(unwanted.release()));
     }
 
     /**
@@ -110,15 +126,15 @@ public final class ContenderQueue {
      *
      * @param value value of the keys, for humans; it has no meaning here
      */
-    public CompletableFuture<Optional<HeadPosition>> enter(String value, WaitLimit limit) {
-        CompletableFuture<Optional<HeadPosition>> result = new CompletableFuture<>();
+    public CompletableFuture<Optional<QueuePosition>> enter(String value, WaitLimit limit) {
+        CompletableFuture<Optional<QueuePosition>> result = new CompletableFuture<>();
         enter(value, limit, result, true);
         return result;
     }
 
     /** @param mayRestart whether to try the next lease if the current one turns out to be lost */
     private void enter(
-            String value, WaitLimit limit, CompletableFuture<Optional<HeadPosition>> result, boolean mayRestart) {
+            String value, WaitLimit limit, CompletableFuture<Optional<QueuePosition>> result, boolean mayRestart) {
         CompletableFuture<KeepAliveLease> lease = session.leaseAsync();
         if (!lease.isDone()) {
             detach(result.whenComplete((position, failure) -> lease.cancel(false)));
@@ -137,7 +153,7 @@ public final class ContenderQueue {
             if (failure != null) {
                 result.completeExceptionally(SessionLostException.causeOf(failure));
             } else if (!result.isDone()) {
-                new Contender(this, newKeys(granted), limit, result).start(value, lost -> {
+                new Contender(this, newPosition(granted), limit, result).start(value, lost -> {
                     if (mayRestart && !session.isEnded()) {
                         enter(value, limit, result, false);
                     } else {
@@ -148,11 +164,11 @@ public final class ContenderQueue {
         }));
     }
 
-    private ContenderKeys newKeys(KeepAliveLease lease) {
+    private QueuePosition newPosition(KeepAliveLease lease) {
         String name = Long.toHexString(lease.id()) + "." + LAST_NUMBER.incrementAndGet();
         List<String> keys = new ArrayList<>(keyPrefixes.size());
         keyPrefixes.forEach(prefix -> keys.add(prefix + name));
-        return ContenderKeys.create(session, lease, keys, session.newFence(fencePrefixes));
+        return QueuePosition.create(session, lease, keys, session.newFence(fencePrefixes));
     }
 
     /** The first contender. */

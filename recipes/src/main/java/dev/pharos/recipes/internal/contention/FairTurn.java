@@ -48,7 +48,7 @@ public final class FairTurn {
     private final SortedSet<String> queues = new TreeSet<>();
 
     /** An interrupted update ends its turn while it is still entering a queue. */
-    private final List<HeadPosition> positions = new CopyOnWriteArrayList<>();
+    private final List<QueuePosition> positions = new CopyOnWriteArrayList<>();
 
     private @Nullable Session session;
 
@@ -113,7 +113,7 @@ public final class FairTurn {
 
     private CompletableFuture<Void> leaveQueues() {
         CompletableFuture<?>[] releases =
-                positions.stream().map(HeadPosition::releaseEarly).toArray(CompletableFuture[]::new);
+                positions.stream().map(QueuePosition::releaseEarly).toArray(CompletableFuture[]::new);
         positions.clear();
         return CompletableFuture.allOf(releases)
                 .exceptionally(endsWithTheLease -> null)

@@ -14,34 +14,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** Waits for the first watch event that matches a condition, and then ends the watch. */
-public final class FirstMatchingEvent implements WatchListener {
-    private final Predicate<WatchEvent> condition;
-    private final CompletableFuture<Void> result = new CompletableFuture<>();
-
-    private FirstMatchingEvent(Predicate<WatchEvent> condition) {
-        this.condition = condition;
-    }
+public final class FirstMatchingEvent {
+    private FirstMatchingEvent() {}
 
     /**
      * Completes at the first matching event, or when events may have been missed; so read the current state afterwards.
      * Fails if the servers end the watch. Cancelling the future ends the watch.
      */
     public static CompletableFuture<Void> await(Client client, WatchOptions options, Predicate<WatchEvent> condition) {
-        FirstMatchingEvent listener = new FirstMatchingEvent(condition);
-        Watcher watcher = client.watchAsync(options, listener);
-        detach(listener.result.whenComplete((done, failure) -> watcher.close()));
-        return listener.result;
-    }
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        Watcher watcher = client.watchAsync(options, new WatchListener() {
+            @Override
+            public void onEvents(WatchBatch batch) {
+                if (batch.origin() != Origin.EVENTS || batch.events().stream().anyMatch(condition)) {
+                    result.complete(null);
+                }
+            }
 
-    @Override
-    public void onEvents(WatchBatch batch) {
-        if (batch.origin() != Origin.EVENTS || batch.events().stream().anyMatch(condition)) {
-            result.complete(null);
-        }
-    }
-
-    @Override
-    public void onEnd(CallFailedException reason) {
-        result.completeExceptionally(reason);
+            @Override
+            public void onEnd(CallFailedException reason) {
+                result.completeExceptionally(reason);
+            }
+        });
+        detach(result.whenComplete((done, failure) -> watcher.close()));
+        return result;
     }
 }

@@ -72,7 +72,6 @@ public final class RetryingCommitter {
         IdempotencyToken token = IdempotencyToken.create(since);
         Txn withToken = txn.then(token.put());
         return new NonIdempotentCommit<>(
-                        client,
                         Optional.of(token),
                         fence -> fence.send(WriteFence.NO_LEASE, withToken),
                         RetryingCommitter::appliedAt)
@@ -102,7 +101,6 @@ public final class RetryingCommitter {
         LongFunction<CompletableFuture<AddResponse>> call = revision ->
                 client.add(request.toBuilder().setFenceRevision(revision).build());
         return new NonIdempotentCommit<>(
-                        client,
                         Optional.of(token),
                         fence -> fence.call(WriteFence.NO_LEASE, call),
                         revision -> readSum(key, revision))
@@ -134,7 +132,7 @@ public final class RetryingCommitter {
      */
     public CompletableFuture<TxnResult> commitAtMostOnce(Txn txn) {
         return new NonIdempotentCommit<>(
-                        client, Optional.empty(), fence -> client.kv().async().send(txn), RetryingCommitter::appliedAt)
+                        Optional.empty(), fence -> client.kv().async().send(txn), RetryingCommitter::appliedAt)
                 .start();
     }
 
@@ -149,9 +147,7 @@ public final class RetryingCommitter {
         static IdempotencyToken create(long revision) {
             String number = UUID.randomUUID().toString();
             return new IdempotencyToken(
-                    Bytes.fromUtf8(RetryingCommitter.SHARED_PREFIX + number.charAt(0)),
-                    Bytes.fromUtf8(number),
-                    revision);
+                    Bytes.fromUtf8(SHARED_PREFIX + number.charAt(0)), Bytes.fromUtf8(number), revision);
         }
 
         Put put() {
@@ -165,7 +161,12 @@ public final class RetryingCommitter {
                 if (latest.isEmpty() || latest.get().value().equals(value)) {
                     return CompletableFuture.completedFuture(latest.map(KeyValue::modRevision));
                 }
-                return TokenHistorySearch.search(this, latest.get().modRevision(), client);
+                CompletableFuture<Optional<Long>> result = new CompletableFuture<>();
+                Watcher watcher = client.watchAsync(
+                        WatchOptions.key(key).fromRevision(sinceRevision + 1),
+                        new TokenHistorySearch(value, latest.get().modRevision(), result));
+                detach(result.whenComplete((revision, failure) -> watcher.close()));
+                return result;
             });
         }
     }
@@ -174,18 +175,17 @@ public final class RetryingCommitter {
      * Commits one write that must not be applied twice. One request is in flight at a time; each step hands the
      * fields over to the next.
      */
-    private static final class NonIdempotentCommit<R> {
+    private final class NonIdempotentCommit<R> {
         private static final Duration MAX_DELAY = Duration.ofMillis(500);
 
-        private final Client client;
-        private final Executor executor;
+        private final Executor executor = client.dispatcher().serialExecutor();
         private final Function<WriteFence, CompletableFuture<R>> request;
         private final LongFunction<CompletableFuture<R>> resultAt;
         private final Optional<IdempotencyToken> token;
         private final WriteFence fence;
         private final CompletableFuture<R> response = new CompletableFuture<>();
         private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
-        private final BooleanSupplier mayRetry = Timeouts.notExpired(RetryingCommitter.TIMEOUT);
+        private final BooleanSupplier mayRetry = Timeouts.notExpired(TIMEOUT);
 
         /** Whether an attempt ended with an unknown outcome, so that the transaction may have been applied. */
         private boolean ambiguous;
@@ -197,12 +197,9 @@ public final class RetryingCommitter {
          * @param resultAt returns the result of a write that was applied at a revision, but whose response was lost
          */
         NonIdempotentCommit(
-                Client client,
                 Optional<IdempotencyToken> token,
                 Function<WriteFence, CompletableFuture<R>> request,
                 LongFunction<CompletableFuture<R>> resultAt) {
-            this.client = client;
-            this.executor = client.dispatcher().serialExecutor();
             this.request = request;
             this.resultAt = resultAt;
             this.token = token;
@@ -265,37 +262,21 @@ public final class RetryingCommitter {
         }
     }
 
-    /** Searches the history of a key for a token that others have overwritten since. */
-    private static final class TokenHistorySearch implements WatchListener {
-        private final IdempotencyToken token;
-        private final long lastRevision;
-        private final CompletableFuture<Optional<Long>> result = new CompletableFuture<>();
-
-        private TokenHistorySearch(IdempotencyToken token, long lastRevision) {
-            this.token = token;
-            this.lastRevision = lastRevision;
-        }
-
-        /**
-         * Returns the revision at which the token was written; empty if it never was.
-         *
-         * @param lastRevision the search ends at this revision of the key
-         */
-        static CompletableFuture<Optional<Long>> search(IdempotencyToken token, long lastRevision, Client client) {
-            TokenHistorySearch search = new TokenHistorySearch(token, lastRevision);
-            Watcher watcher =
-                    client.watchAsync(WatchOptions.key(token.key()).fromRevision(token.sinceRevision() + 1), search);
-            detach(search.result.whenComplete((revision, failure) -> watcher.close()));
-            return search.result;
-        }
-
+    /**
+     * Searches the history of a key for a token that others have overwritten since.
+     *
+     * @param lastRevision the search ends at this revision of the key
+     * @param result the revision at which the token was written; empty if it never was
+     */
+    private record TokenHistorySearch(Bytes token, long lastRevision, CompletableFuture<Optional<Long>> result)
+            implements WatchListener {
         @Override
         public void onEvents(WatchBatch batch) {
             if (batch.origin() != Origin.EVENTS) {
                 result.completeExceptionally(unknown("the history of the store was compacted"));
             }
             for (WatchEvent event : batch.events()) {
-                if (event.isPut() && event.keyValue().value().equals(token.value())) {
+                if (event.isPut() && event.keyValue().value().equals(token)) {
                     result.complete(Optional.of(event.keyValue().modRevision()));
                 } else if (event.keyValue().modRevision() >= lastRevision) {
                     result.complete(Optional.empty());

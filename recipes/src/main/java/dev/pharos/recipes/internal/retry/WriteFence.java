@@ -176,6 +176,7 @@ public final class WriteFence {
     }
 
     /** @param choice the index of the first prefix that the user may be allowed to write */
+    @SuppressWarnings("FutureReturnValueIgnored") // The next stage flattens the nested future.
     private CompletableFuture<TxnResult> send(long lease, Function<Compare[], Txn> txn, int choice, int rejections) {
         if (choice == prefixes.size()) {
             return commit(new Ticket(Optional.empty(), lease, 0), txn.apply(new Compare[0]))

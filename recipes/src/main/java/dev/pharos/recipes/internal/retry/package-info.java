@@ -11,8 +11,7 @@
  *
  * <p>{@code WriteFence} keeps a request that got no response from being applied later.
  *
- * <p>{@code RetryBackoff} is the exponential backoff between attempts, {@code Timeouts} has the timeout arithmetic, and
- * {@code WriteConflictException} reports an optimistic update that lost every attempt to other writers.
+ * <p>{@code RetryBackoff} is the exponential backoff between attempts, and {@code Timeouts} has the timeout arithmetic.
  *
  * <p>Threads: any thread may call. Only {@code Timeouts} blocks.
  */

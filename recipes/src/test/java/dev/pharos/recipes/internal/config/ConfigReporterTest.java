@@ -26,7 +26,7 @@ final class ConfigReporterTest extends OwnServerTestBase {
         public void apply(SortedMap<String, ConfigEntry> files) {}
 
         @Override
-        public Optional<String> illness() {
+        public Optional<String> healthProblem() {
             return Optional.empty();
         }
 

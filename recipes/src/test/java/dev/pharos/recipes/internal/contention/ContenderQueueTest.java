@@ -30,21 +30,21 @@ final class ContenderQueueTest extends SharedServerTestBase {
         super(server);
     }
 
-    private CompletableFuture<HeadPosition> enterAfter(int others) throws InterruptedException {
+    private CompletableFuture<QueuePosition> enterAfter(int others) throws InterruptedException {
         keys.awaitCount(others);
-        CompletableFuture<HeadPosition> position = queue.enter("");
+        CompletableFuture<QueuePosition> position = queue.enter("");
         keys.awaitCount(others + 1);
         return position;
     }
 
     @Test
     void contenders_are_first_in_the_order_of_their_arrival() throws InterruptedException {
-        HeadPosition first = enterAfter(0).join();
-        CompletableFuture<HeadPosition> second = enterAfter(1);
-        CompletableFuture<HeadPosition> third = enterAfter(2);
+        QueuePosition first = enterAfter(0).join();
+        CompletableFuture<QueuePosition> second = enterAfter(1);
+        CompletableFuture<QueuePosition> third = enterAfter(2);
         assertThat(second).isNotDone();
         first.release().join();
-        HeadPosition next = second.join();
+        QueuePosition next = second.join();
         assertThat(third).isNotDone();
         assertThat(next.revision()).isGreaterThan(first.revision());
         next.release().join();
@@ -54,9 +54,9 @@ final class ContenderQueueTest extends SharedServerTestBase {
 
     @Test
     void a_cancelled_contender_leaves_no_key_and_later_ones_keep_waiting() throws InterruptedException {
-        HeadPosition first = enterAfter(0).join();
-        CompletableFuture<HeadPosition> second = enterAfter(1);
-        CompletableFuture<HeadPosition> third = enterAfter(2);
+        QueuePosition first = enterAfter(0).join();
+        CompletableFuture<QueuePosition> second = enterAfter(1);
+        CompletableFuture<QueuePosition> third = enterAfter(2);
         second.cancel(false);
         keys.awaitCount(2);
         assertThat(third).isNotDone();
@@ -69,14 +69,14 @@ final class ContenderQueueTest extends SharedServerTestBase {
         for (int times = 0; times < 20; times++) {
             queue.enter("").cancel(false);
         }
-        HeadPosition last = queue.enter("").join();
+        QueuePosition last = queue.enter("").join();
         keys.awaitCount(1);
         assertThat(keys.names()).containsExactly(last.key());
     }
 
     @Test
     void try_enter_succeeds_only_in_an_empty_queue() {
-        HeadPosition first = queue.enter("", WaitLimit.zero()).join().orElseThrow();
+        QueuePosition first = queue.enter("", WaitLimit.zero()).join().orElseThrow();
         assertThat(queue.enter("", WaitLimit.zero()).join()).isEmpty();
         assertThat(keys.names()).containsExactly(first.key());
         first.release().join();
@@ -86,7 +86,7 @@ final class ContenderQueueTest extends SharedServerTestBase {
     @Test
     void contenders_fail_when_their_session_is_closed() throws InterruptedException {
         client.kv().put("line/somebody", "");
-        CompletableFuture<HeadPosition> position = enterAfter(1);
+        CompletableFuture<QueuePosition> position = enterAfter(1);
         session.close();
         assertThatThrownBy(position::join).hasCauseInstanceOf(SessionLostException.class);
         keys.awaitCount(1);
@@ -95,7 +95,7 @@ final class ContenderQueueTest extends SharedServerTestBase {
     @Test
     void a_contender_whose_key_was_deleted_is_never_first() throws InterruptedException {
         client.kv().put("line/somebody", "");
-        CompletableFuture<HeadPosition> position = enterAfter(1);
+        CompletableFuture<QueuePosition> position = enterAfter(1);
         String own = keys.names().get(1);
         client.kv().commit(Txn.of(Delete.key("line/somebody"), Delete.key(own)));
         assertThatThrownBy(position::join).hasCauseInstanceOf(SessionLostException.class);
@@ -103,8 +103,8 @@ final class ContenderQueueTest extends SharedServerTestBase {
 
     @Test
     void the_first_contender_can_change_its_value_without_waking_others() throws InterruptedException {
-        HeadPosition first = enterAfter(0).join();
-        CompletableFuture<HeadPosition> second = enterAfter(1);
+        QueuePosition first = enterAfter(0).join();
+        CompletableFuture<QueuePosition> second = enterAfter(1);
         Txn again = Txn.when(first.guard()).then(Put.of(first.key(), "news").keepLease());
         assertThat(client.kv().commit(again).succeeded()).isTrue();
         assertThat(queue.first().join().orElseThrow().value().toUtf8()).isEqualTo("news");
@@ -115,8 +115,8 @@ final class ContenderQueueTest extends SharedServerTestBase {
 
     @Test
     void a_contender_becomes_first_after_a_compaction() throws InterruptedException {
-        HeadPosition first = enterAfter(0).join();
-        CompletableFuture<HeadPosition> second = enterAfter(1);
+        QueuePosition first = enterAfter(0).join();
+        CompletableFuture<QueuePosition> second = enterAfter(1);
         client.kv().compact(client.kv().put("other", "1").revision());
         first.release().join();
         client.kv().compact(client.kv().put("other", "2").revision());

@@ -13,17 +13,11 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.util.ClassUtils;
 
 /** Who this instance is and whether it works, for its reports about the configuration. Thread-safe. */
-public final class OwnHealth {
+public record OwnHealth(BeanFactory beans) {
     private static final boolean HAS_ACTUATOR = ClassUtils.isPresent(
                     "org.springframework.boot.health.actuate.endpoint.HealthEndpoint", OwnHealth.class.getClassLoader())
             && ClassUtils.isPresent(
                     "org.springframework.boot.actuate.endpoint.annotation.Endpoint", OwnHealth.class.getClassLoader());
-
-    private final BeanFactory beans;
-
-    public OwnHealth(BeanFactory beans) {
-        this.beans = beans;
-    }
 
     private Stream<Registration> registered() {
         return beans.getBeanProvider(PharosServiceRegistry.class).stream()
@@ -36,7 +30,7 @@ public final class OwnHealth {
     }
 
     /** Returns why it doesn't work, by its availability, its own check in the registry, and Actuator. */
-    public Optional<String> illness() {
+    public Optional<String> healthProblem() {
         ApplicationAvailability availability =
                 beans.getBeanProvider(ApplicationAvailability.class).getIfUnique();
         if (availability != null
@@ -47,12 +41,12 @@ public final class OwnHealth {
         if (registered().anyMatch(Registration::isFailing)) {
             return Optional.of("its health check fails");
         }
-        return HAS_ACTUATOR ? Actuator.illness(beans) : Optional.empty();
+        return HAS_ACTUATOR ? Actuator.healthProblem(beans) : Optional.empty();
     }
 
     /** Loaded only if the application has Actuator. */
     private static final class Actuator {
-        static Optional<String> illness(BeanFactory beans) {
+        static Optional<String> healthProblem(BeanFactory beans) {
             return beans.getBeanProvider(HealthEndpoint.class).stream()
                     .map(endpoint -> endpoint.health().getStatus())
                     .filter(status -> status.equals(Status.DOWN) || status.equals(Status.OUT_OF_SERVICE))

@@ -76,24 +76,24 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
     private final ConfigurableApplicationContext context;
     private final Optional<ImportedConfig> imported;
     private final Supplier<Optional<String>> instance;
-    private final Supplier<Optional<String>> illness;
+    private final Supplier<Optional<String>> healthProblem;
 
     /**
      * Creates a refresher, which starts when the application is ready.
      *
      * @param imported empty if the application imports nothing
      * @param instance the ID of its registration
-     * @param illness why it isn't healthy
+     * @param healthProblem why it isn't healthy
      */
     public ConfigRefresher(
             ConfigurableApplicationContext context,
             Optional<ImportedConfig> imported,
             Supplier<Optional<String>> instance,
-            Supplier<Optional<String>> illness) {
+            Supplier<Optional<String>> healthProblem) {
         this.context = context;
         this.imported = imported;
         this.instance = instance;
-        this.illness = illness;
+        this.healthProblem = healthProblem;
     }
 
     @Override
@@ -154,7 +154,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
                 try {
                     refresh(change, files, Runnable::run);
                 } catch (RuntimeException | LinkageError failure) {
-                    goBack();
+                    rollBack();
                     throw new InvalidConfigException(
                             change.keyOf(""),
                             (failure instanceof BeanCreationException creation
@@ -172,7 +172,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
             }
         }
 
-        private void goBack() {
+        private void rollBack() {
             SortedMap<String, ConfigEntry> former = config.follower().files();
             refresh(new ConfigChange(context.getEnvironment(), config, former, application), former, step -> {
                 try {
@@ -190,7 +190,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
         }
 
         private void refresh(ConfigChange change, SortedMap<String, ConfigEntry> files, Consumer<Runnable> runner) {
-            config.with(files, this::updateEnvironment);
+            config.refreshWith(files, this::updateEnvironment);
             if (!change.next().getPropertySources().contains(ConfigChange.DECRYPTED)) {
                 // Spring Cloud replaces the decrypted values, but never removes the last.
                 context.getEnvironment().getPropertySources().remove(ConfigChange.DECRYPTED);
@@ -245,8 +245,8 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
         }
 
         @Override
-        public Optional<String> illness() {
-            return illness.get();
+        public Optional<String> healthProblem() {
+            return healthProblem.get();
         }
 
         @Override

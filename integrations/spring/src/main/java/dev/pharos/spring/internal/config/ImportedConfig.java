@@ -92,7 +92,7 @@ public final class ImportedConfig implements AutoCloseable {
      *
      * @return whether it is the first time
      */
-    boolean load(List<ConfigScope> scopes, boolean isOptional, Duration patience, Consumer<String> warnings) {
+    boolean load(List<ConfigScope> scopes, boolean isOptional, Duration timeout, Consumer<String> warnings) {
         if (!imports.add(scopes)) {
             beforeRefresh.run();
             return false;
@@ -103,7 +103,7 @@ public final class ImportedConfig implements AutoCloseable {
                 .toList();
         if (!all.isEmpty()) {
             all.forEach(scope -> sourceNames.put(scope, new LinkedHashSet<>()));
-            follower.load(all, patience, files -> all.forEach(scope -> parse(scope, files)), warnings);
+            follower.load(all, timeout, files -> all.forEach(scope -> parse(scope, files)), warnings);
         }
         return true;
     }
@@ -137,7 +137,7 @@ public final class ImportedConfig implements AutoCloseable {
     }
 
     /** Runs a refresh that reads these files. */
-    void with(SortedMap<String, ConfigEntry> files, Runnable refresh) {
+    void refreshWith(SortedMap<String, ConfigEntry> files, Runnable refresh) {
         offered = files;
         refresh.run();
     }

@@ -48,13 +48,13 @@ final class PharosConfigImport extends ConfigDataResource {
     private final List<ConfigScope> scopes;
 
     private final boolean optional;
-    private final Duration patience;
+    private final Duration timeout;
 
-    private PharosConfigImport(List<ConfigScope> scopes, boolean optional, Duration patience) {
+    private PharosConfigImport(List<ConfigScope> scopes, boolean optional, Duration timeout) {
         super(optional);
         this.scopes = scopes;
         this.optional = optional;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     @Override
@@ -198,7 +198,7 @@ final class PharosConfigImport extends ConfigDataResource {
 
         private void read(ImportedConfig config, PharosConfigImport resource) {
             try {
-                boolean isFirst = config.load(resource.scopes, resource.optional, resource.patience, log::warn);
+                boolean isFirst = config.load(resource.scopes, resource.optional, resource.timeout, log::warn);
                 if (isFirst && !resource.optional && config.problem().isEmpty() && config.lacksCopy(resource.scopes)) {
                     throw new PharosStartupException(
                             "No link has copied the configuration " + resource + " yet.",

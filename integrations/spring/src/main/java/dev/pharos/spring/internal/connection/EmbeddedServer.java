@@ -12,18 +12,9 @@ import org.springframework.util.FileSystemUtils;
 import org.springframework.util.StringUtils;
 
 /** A cluster of one member inside the application. Only this class needs the server on the class path. */
-final class EmbeddedServer implements AutoCloseable {
+record EmbeddedServer(
+        LocalCluster cluster, String url, @Nullable Path temporaryFolder) implements AutoCloseable {
     private static final Log LOG = LogFactory.getLog(EmbeddedServer.class);
-
-    private final LocalCluster cluster;
-    private final String url;
-    private final @Nullable Path temporaryFolder;
-
-    private EmbeddedServer(LocalCluster cluster, String url, @Nullable Path temporaryFolder) {
-        this.cluster = cluster;
-        this.url = url;
-        this.temporaryFolder = temporaryFolder;
-    }
 
     /** Returns when the server serves. */
     static EmbeddedServer start(PharosProperties.Embedded properties) {
@@ -54,10 +45,6 @@ final class EmbeddedServer implements AutoCloseable {
                             + " another pharos.embedded.port or pharos.embedded.data-dir.",
                     failure);
         }
-    }
-
-    String url() {
-        return url;
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -62,32 +63,28 @@ public final class OtherRegistries {
 
     /** Never fails: a registry that does so keeps its last answer. */
     CompletableFuture<List<ServiceInstance>> instances(String service) {
-        return lookups.compute(service, (name, last) -> {
-                    if (last != null
-                            && (!last.request.isDone() || System.nanoTime() - last.startNanos < MAX_AGE_NANOS)) {
-                        return last;
-                    }
-                    List<ServiceInstance> former = last == null ? List.of() : last.request.join();
-                    CompletableFuture<List<ServiceInstance>> request = CompletableFuture.supplyAsync(
-                                    () -> clients.get().stream()
-                                            .flatMap(client -> client.getInstances(name).stream())
-                                            .toList(),
-                                    Schedulers.boundedElastic()::schedule)
-                            .exceptionally(failure -> {
-                                LOG.warn("Cannot look up " + name + " in the other registry: " + failure);
-                                return former;
-                            });
-                    return new Lookup(
-                            System.nanoTime(),
-                            request,
-                            request.copy()
-                                    .completeOnTimeout(
-                                            former,
-                                            last == null ? FIRST_WAIT_MILLIS : LATER_WAIT_MILLIS,
-                                            TimeUnit.MILLISECONDS));
-                })
-                .answer()
-                .copy();
+        return lookups.compute(service, this::refresh).answer().copy();
+    }
+
+    private Lookup refresh(String name, @Nullable Lookup last) {
+        if (last != null && (!last.request.isDone() || System.nanoTime() - last.startNanos < MAX_AGE_NANOS)) {
+            return last;
+        }
+        List<ServiceInstance> former = last == null ? List.of() : last.request.join();
+        CompletableFuture<List<ServiceInstance>> request = CompletableFuture.supplyAsync(
+                        () -> clients.get().stream()
+                                .flatMap(client -> client.getInstances(name).stream())
+                                .toList(),
+                        Schedulers.boundedElastic()::schedule)
+                .exceptionally(failure -> {
+                    LOG.warn("Cannot look up " + name + " in the other registry: " + failure);
+                    return former;
+                });
+        long waitMillis = last == null ? FIRST_WAIT_MILLIS : LATER_WAIT_MILLIS;
+        return new Lookup(
+                System.nanoTime(),
+                request,
+                request.copy().completeOnTimeout(former, waitMillis, TimeUnit.MILLISECONDS));
     }
 
     /**

@@ -17,26 +17,12 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /** Describes the application as an instance, from its properties and its running web servers. */
-public final class RegistrationFactory {
-    private final Environment environment;
-    private final RegistrationProperties registration;
-    private final RegistrationProperties.Address address;
-    private final RegistrationProperties.Attributes attributes;
-    private final RegistrationProperties.Check check;
-
-    public RegistrationFactory(
-            Environment environment,
-            RegistrationProperties registration,
-            RegistrationProperties.Address address,
-            RegistrationProperties.Attributes attributes,
-            RegistrationProperties.Check check) {
-        this.environment = environment;
-        this.registration = registration;
-        this.address = address;
-        this.attributes = attributes;
-        this.check = check;
-    }
-
+public record RegistrationFactory(
+        Environment environment,
+        RegistrationProperties registration,
+        RegistrationProperties.Address address,
+        RegistrationProperties.Attributes attributes,
+        RegistrationProperties.Check check) {
     /** Chooses the host now, and the ports when they are needed. */
     public PharosRegistration toRegistration(DiscoveryClient discovery, InetUtils network) {
         String host = host(discovery, network);

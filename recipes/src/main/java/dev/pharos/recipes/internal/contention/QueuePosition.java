@@ -4,6 +4,8 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.AsyncKv;
+import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.DeleteResult;
 import dev.pharos.client.kv.Operation;
@@ -18,23 +20,30 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
+import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionListener;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The keys of one contender, from before they are written until they are certainly deleted, and the lease that they are
- * bound to. Thread-safe.
+ * The position of one contender in a {@link ContenderQueue}: its keys, from before they are written until they are
+ * certainly deleted, and the lease that they are bound to.
+ *
+ * <p>Other packages get a position when it is the first, and hold it until it is released or lost. A program that
+ * continues after the loss isn't stopped, so guard its writes with {@link #guard}. Thread-safe.
  */
-final class ContenderKeys implements SessionListener {
+public final class QueuePosition implements SessionListener {
+    private static final int LEAVE_SECONDS = 5;
     private static final Duration MAX_OUTAGE = Duration.ofHours(1);
 
     private final Session session;
@@ -53,22 +62,25 @@ final class ContenderKeys implements SessionListener {
     /** Whether the release found no key, although no earlier attempt can have deleted it. */
     private volatile boolean wasMissing;
 
+    /** Set when the keys are known to be written. */
+    private volatile long revision;
+
     private boolean releasing;
 
-    private ContenderKeys(Session session, KeepAliveLease lease, List<String> keys, WriteFence fence) {
+    private QueuePosition(Session session, KeepAliveLease lease, List<String> keys, WriteFence fence) {
         this.session = session;
         this.lease = lease;
         this.keys = keys;
         this.fence = fence;
     }
 
-    static ContenderKeys create(Session session, KeepAliveLease lease, List<String> keys, WriteFence fence) {
-        ContenderKeys contenderKeys = new ContenderKeys(session, lease, keys, fence);
-        contenderKeys.subscription = session.addListener(contenderKeys, lease);
-        if (contenderKeys.remaining().isZero()) {
-            contenderKeys.lost.complete(null);
+    static QueuePosition create(Session session, KeepAliveLease lease, List<String> keys, WriteFence fence) {
+        QueuePosition position = new QueuePosition(session, lease, keys, fence);
+        position.subscription = session.addListener(position, lease);
+        if (position.remaining().isZero()) {
+            position.lost.complete(null);
         }
-        return contenderKeys;
+        return position;
     }
 
     @Override
@@ -91,7 +103,7 @@ final class ContenderKeys implements SessionListener {
         lost.complete(null);
     }
 
-    Session session() {
+    public Session session() {
         return session;
     }
 
@@ -99,17 +111,37 @@ final class ContenderKeys implements SessionListener {
         return session.client();
     }
 
-    KeepAliveLease lease() {
+    public KeepAliveLease lease() {
         return lease;
     }
 
-    List<String> keys() {
+    /** All keys of the contender, one for each key prefix of the queue. */
+    public List<String> keys() {
         return keys;
     }
 
     /** The first of the keys, which represents them all. */
-    String key() {
+    public String key() {
         return keys.get(0);
+    }
+
+    /** The create revision of the keys. It grows from each first contender to the next, so it is a fencing token. */
+    public long revision() {
+        return revision;
+    }
+
+    void onWritten(long createRevision) {
+        revision = createRevision;
+    }
+
+    /** A condition for transactions that holds as long as the key exists; no other contender is first then. */
+    public Compare guard() {
+        return guard(key());
+    }
+
+    /** Like {@link #guard()}, for another one of the keys. */
+    public Compare guard(String key) {
+        return Compare.createRevision(Bytes.fromUtf8(key), Operator.EQUAL, revision);
     }
 
     Operation[] puts(String value) {
@@ -118,22 +150,29 @@ final class ContenderKeys implements SessionListener {
         return puts;
     }
 
-    Operation[] deletions() {
+    /** Returns the operations that delete the keys. Call {@link #onDeleted} when they are committed. */
+    public Operation[] deletions() {
         return keys.stream().map(Delete::key).toArray(Operation[]::new);
     }
 
-    /** How long the lease certainly lives; zero also after the session was closed. */
-    Duration remaining() {
+    /**
+     * How long the lease certainly lives; zero also after the session was closed. Until then no later contender can be
+     * first, unless somebody deletes the key by hand.
+     */
+    public Duration remaining() {
         return session.state() == LeaseState.LOST ? Duration.ZERO : lease.remaining();
     }
 
-    /** Completes when the lease is lost, on a callback thread. Cancelling the future affects no other caller. */
-    CompletableFuture<Void> lost() {
+    /**
+     * Completes when the lease is lost or the session closed, on a callback thread; not after {@link #release}.
+     * Cancelling the future affects no other caller.
+     */
+    public CompletableFuture<Void> lost() {
         return client().dispatcher().dispatch(lost.copy());
     }
 
     /** The exception for callers that wait for a key whose lease is lost. */
-    SessionLostException lossException() {
+    public SessionLostException lossException() {
         String next = session.isEnded() ? "; open another session" : "; try again";
         return new SessionLostException("lost " + key() + " with its lease: " + reason + next);
     }
@@ -144,7 +183,7 @@ final class ContenderKeys implements SessionListener {
      *
      * @param mayRetry whether to retry after a transient failure
      */
-    CompletableFuture<TxnResult> commitWithRetries(Txn txn, BooleanSupplier mayRetry) {
+    public CompletableFuture<TxnResult> commitWithRetries(Txn txn, BooleanSupplier mayRetry) {
         return client().dispatcher()
                 .dispatch(retry(mayRetry, () -> client().kv().async().send(txn)));
     }
@@ -171,28 +210,45 @@ final class ContenderKeys implements SessionListener {
     }
 
     /**
-     * Deletes the keys, and retries until they are certainly deleted or their lease has ended. Must not be called while
-     * a write of the keys is in flight. The future fails if the servers refuse, and completes on the network thread.
+     * Deletes the keys, so that the next contender is first. Completes when that is certain, by a response or by the
+     * end of the lease, and retries until then. Fails if the servers refuse. Idempotent. Must not be called while a
+     * write of the keys is in flight.
      */
-    CompletableFuture<Void> release() {
-        return release(this::delete);
+    public CompletableFuture<Void> release() {
+        return client().dispatcher().dispatch(releaseAndWake());
+    }
+
+    /** Like {@link #release}, but completes on the network thread, where nothing may block. */
+    public CompletableFuture<Void> releaseAndWake() {
+        return releaseBy(this::delete);
     }
 
     /**
-     * Like {@link #release()}, but a member of Pharos lets the next contender begin before the deletion is committed.
+     * Releases the position of a caller that gives up, so that its next attempt doesn't find its own keys in the way.
+     * Never fails; if the cluster doesn't answer within seconds, the release continues in the background.
      */
-    CompletableFuture<Void> releaseEarly(long createRevision) {
-        return release(() -> client().hasOwnCalls() ? announceAndDelete(createRevision) : delete());
+    public CompletableFuture<Void> leave() {
+        CompletableFuture<Void> left = releaseAndWake().exceptionally(rejected -> null);
+        return client().dispatcher().dispatch(left.completeOnTimeout(null, LEAVE_SECONDS, TimeUnit.SECONDS));
+    }
+
+    /**
+     * Like {@link #releaseAndWake}, but a member of Pharos lets the next contender be first before the deletion is
+     * committed. No write with the {@link #guard} may be unanswered or be sent afterwards, because the guard holds
+     * until the commit.
+     */
+    public CompletableFuture<Void> releaseEarly() {
+        return releaseBy(() -> client().hasOwnCalls() ? announceAndDelete() : delete());
     }
 
     /** Takes note that a transaction has deleted the keys, so that a release needs no request. */
-    synchronized void onDeleted() {
+    public synchronized void onDeleted() {
         releasing = true;
         subscription.close();
         released.complete(null);
     }
 
-    private synchronized CompletableFuture<Void> release(Supplier<CompletableFuture<Boolean>> deletion) {
+    private synchronized CompletableFuture<Void> releaseBy(Supplier<CompletableFuture<Boolean>> deletion) {
         if (!releasing) {
             releasing = true;
             subscription.close();
@@ -212,7 +268,8 @@ final class ContenderKeys implements SessionListener {
         return released.copy();
     }
 
-    boolean wasMissing() {
+    /** Whether a release has found that the keys were deleted, or their lease revoked, by another client. */
+    public boolean wasTakenAway() {
         return wasMissing;
     }
 
@@ -224,14 +281,14 @@ final class ContenderKeys implements SessionListener {
         AsyncKv kv = client().kv().async();
         return fence.settle()
                 .thenCompose(settled -> keys.size() == 1
-                        ? kv.send(Delete.key(key())).thenApply(ContenderKeys::hasDeleted)
+                        ? kv.send(Delete.key(key())).thenApply(QueuePosition::hasDeleted)
                         : kv.send(Txn.of(deletions()))
-                                .thenApply(all -> all.results().stream().anyMatch(ContenderKeys::hasDeleted)));
+                                .thenApply(all -> all.results().stream().anyMatch(QueuePosition::hasDeleted)));
     }
 
     /** The ordinary deletion follows if an older member does not know the call, or if one of the keys is missing. */
-    private CompletableFuture<Boolean> announceAndDelete(long createRevision) {
-        return client().release(keys, createRevision)
+    private CompletableFuture<Boolean> announceAndDelete() {
+        return client().release(keys, revision)
                 .exceptionallyCompose(
                         failure -> CompletionCause.of(failure) instanceof CallFailedException call && call.isRefusal()
                                 ? CompletableFuture.completedFuture(false)
@@ -245,7 +302,6 @@ final class ContenderKeys implements SessionListener {
 
     /** After an outage, the cluster keeps a lease for up to minutes, and its keys would block all other contenders. */
     private void deleteAfterLoss() {
-        long deadline = System.nanoTime() + MAX_OUTAGE.toNanos();
-        detach(RetryingCall.start(client(), () -> System.nanoTime() - deadline < 0, this::delete));
+        detach(RetryingCall.start(client(), Timeouts.notExpired(MAX_OUTAGE), this::delete));
     }
 }

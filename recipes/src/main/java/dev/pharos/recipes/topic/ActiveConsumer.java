@@ -11,7 +11,7 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
-import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.wire.value.Bytes;
@@ -19,49 +19,70 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stores the offset of a consumer group. Only the active consumer writes it. One write is in flight at a time; the next
- * one has whatever offset is the newest then. Thread-safe.
+ * The active consumer of a group: consumes from the group's offset on, as long as it holds the first position in the
+ * queue of members, and stores the offset. One write is in flight at a time; the next one has whatever offset is the
+ * newest then. If somebody else sets the offset or takes the position, it stops, so that the offset is read again.
+ * Thread-safe.
  */
-final class OffsetCommitter {
+final class ActiveConsumer {
     private final TopicStorage storage;
     private final Bytes key;
-    private final HeadPosition position;
-    private final Runnable onLost;
+    private final QueuePosition position;
+    private final TopicConsumer consumer;
+    private final CompletableFuture<Void> result = new CompletableFuture<>();
 
     /** The revision of the last known write of the key. */
     private long revision;
 
     private long newest;
-    private long stored;
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** Completes when the newest offset is stored. */
     private CompletableFuture<Void> whenStored = CompletableFuture.completedFuture(null);
 
-    /**
-     * Creates a committer.
-     *
-     * @param onLost called when somebody else has set the offset or taken the position; the offset must be read again
-     *     then
-     */
-    OffsetCommitter(TopicStorage storage, String group, HeadPosition position, Runnable onLost) {
+    ActiveConsumer(TopicStorage storage, String group, QueuePosition position, TopicListener listener) {
         this.storage = storage;
         this.key = Bytes.fromUtf8(storage.keys().groupKey(group));
         this.position = position;
-        this.onLost = onLost;
+        this.consumer = new TopicConsumer(storage, listener, this::commit, result::completeExceptionally);
     }
 
-    /** Reads the stored offset. Must be called first. */
-    CompletableFuture<Long> read() {
+    /**
+     * Starts to consume. Completes when the listener has returned, the offset is stored, and the next member
+     * can take over.
+     */
+    CompletableFuture<Void> start() {
+        detach(position.lost().thenRun(this::stop));
+        detach(readOffset().whenComplete((offset, failure) -> {
+            if (failure == null) {
+                consumer.start(offset);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        }));
+        return result.exceptionally(reportedBelow -> null)
+                .thenCompose(ended -> consumer.stop())
+                .thenCompose(stopped -> whenStored())
+                .thenRun(() -> detach(position.release()))
+                .thenCompose(left -> result);
+    }
+
+    /** Stops calling the listener. */
+    void stop() {
+        closed.complete(null);
+        detach(consumer.stop());
+        result.complete(null);
+    }
+
+    private CompletableFuture<Long> readOffset() {
         return storage.commitWithRetries(Txn.of(Get.key(key))).thenApply(response -> {
             Optional<KeyValue> current = response.value().get(0).first();
             watch(response.value().revision() + 1);
             synchronized (this) {
                 revision = current.map(KeyValue::modRevision).orElse(0L);
-                stored = current.map(TopicKeys::offset).orElse(0L);
-                newest = stored;
-                return stored;
+                newest = current.map(TopicKeys::offset).orElse(0L);
+                return newest;
             }
         });
     }
@@ -72,18 +93,13 @@ final class OffsetCommitter {
     private void watch(long first) {
         Watcher watcher = storage.client().watchAsync(WatchOptions.key(key).fromRevision(first), batch -> {
             if (batch.events().stream().anyMatch(event -> event.isPut() && TopicKeys.isManual(event.keyValue()))) {
-                onLost.run();
+                stop();
             }
         });
         detach(closed.thenRun(watcher::close));
     }
 
-    /** Ends the watch. */
-    void close() {
-        closed.complete(null);
-    }
-
-    void commit(long offset) {
+    private void commit(long offset) {
         synchronized (this) {
             newest = offset;
             if (!whenStored.isDone()) {
@@ -94,7 +110,7 @@ final class OffsetCommitter {
         write();
     }
 
-    synchronized CompletableFuture<Void> whenStored() {
+    private synchronized CompletableFuture<Void> whenStored() {
         return whenStored;
     }
 
@@ -107,19 +123,17 @@ final class OffsetCommitter {
                     .then(Put.of(key, Bytes.fromUtf8(Long.toString(offset))))
                     .otherwise(Get.key(key));
         }
+        Txn guarded = Txn.when(position.guard()).then(write);
         detach(RetryingCall.start(
                         storage.client(),
                         () -> !position.remaining().isZero(),
-                        () -> storage.client()
-                                .kv()
-                                .async()
-                                .commit(Txn.when(position.guard()).then(write)))
+                        () -> storage.kv().commit(guarded))
                 .whenComplete((response, failure) -> {
                     if (failure == null && isStored(response, offset)) {
                         afterWrite(offset);
                     } else {
                         whenStored().complete(null);
-                        onLost.run();
+                        stop();
                     }
                 }));
     }
@@ -142,8 +156,7 @@ final class OffsetCommitter {
 
     private void afterWrite(long offset) {
         synchronized (this) {
-            stored = offset;
-            if (newest == stored) {
+            if (newest == offset) {
                 whenStored.complete(null);
                 return;
             }
