@@ -1,11 +1,11 @@
 package dev.pharos.agent;
 
+import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.pharos.agent.dns.DnsResponder;
 import dev.pharos.agent.dns.DnsZone;
-import dev.pharos.agent.dns.ServiceIndex;
 import dev.pharos.agent.dns.SiteIndexes;
 import dev.pharos.agent.etcd.EtcdProxy;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
@@ -64,27 +64,27 @@ final class AgentApi implements AutoCloseable {
             SiteIndexes sites,
             ProgramMetrics metrics,
             Optional<EtcdProxy> proxy) {
-        private ServiceIndex index() {
-            return sites.local();
-        }
 
         /** Declares the metrics of the agent's state. Call it once. */
         void addMetrics() {
-            metrics.add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds)
-                    .add(
-                            "refusals",
-                            "Registrations and reads that the cluster refuses.",
-                            () -> refusals().size())
-                    .add(
-                            "definitions_with_problems",
-                            "Service definitions that are invalid, or can't be registered.",
-                            this::troubledDefinitions);
+            metrics.add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds);
+            metrics.add(
+                    "refusals",
+                    "Registrations and reads that the cluster refuses.",
+                    () -> refusals().size());
+            metrics.add(
+                    "definitions_with_problems",
+                    "Service definitions that are invalid, or can't be registered.",
+                    this::troubledDefinitions);
         }
 
         /** Returns what the cluster refuses the agent's own user. No other user may make the agent look unhealthy. */
         private List<String> refusals() {
             List<String> refusals = new ArrayList<>();
-            index().followed().refusal().ifPresent(reason -> refusals.add("the registry refuses the agent: " + reason));
+            sites.local()
+                    .followed()
+                    .refusal()
+                    .ifPresent(reason -> refusals.add("the registry refuses the agent: " + reason));
             files.statuses().stream()
                     .filter(status -> status.state().equals("refused"))
                     .forEach(status -> refusals.add(status.label() + ": " + status.problem()));
@@ -92,18 +92,15 @@ final class AgentApi implements AutoCloseable {
             return refusals;
         }
 
-        private Stream<ServiceDefinitionFolder.Status> statuses() {
-            return Stream.concat(files.statuses().stream(), registered.get().stream());
-        }
-
         private double registryAgeSeconds() {
-            Duration age = index().age();
+            Duration age = sites.local().age();
             return age.equals(DnsZone.NEVER_FILLED) ? Double.POSITIVE_INFINITY : (double) age.toSeconds();
         }
 
         private double troubledDefinitions() {
-            return (double)
-                    statuses().filter(status -> !status.problem().isEmpty()).count();
+            return (double) Stream.concat(files.statuses().stream(), registered.get().stream())
+                    .filter(status -> !status.problem().isEmpty())
+                    .count();
         }
     }
 
@@ -138,13 +135,8 @@ final class AgentApi implements AutoCloseable {
         JsonArray services = new JsonArray();
         sources.files().statuses().forEach(status -> services.add(toJson(status, "file")));
         sources.registered().get().forEach(status -> services.add(toJson(status, "consul")));
-        return Reply.json(
-                200,
-                new GsonBuilder()
-                        .setPrettyPrinting()
-                        .disableHtmlEscaping()
-                        .create()
-                        .toJson(services));
+        Gson gson = new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+        return Reply.json(200, gson.toJson(services));
     }
 
     private static JsonObject toJson(ServiceDefinitionFolder.Status status, String source) {
@@ -168,7 +160,7 @@ final class AgentApi implements AutoCloseable {
             String others = refusals.size() > 1 ? " (and " + (refusals.size() - 1) + " more)" : "";
             return Reply.text(503, refusals.get(0) + others);
         }
-        Duration age = sources.index().age();
+        Duration age = sources.sites().local().age();
         if (age.equals(DnsZone.NEVER_FILLED)) {
             return Reply.text(503, "the registry has not answered yet");
         }

@@ -65,7 +65,7 @@ final class AgentOptions implements AgentCommand {
     String httpAddress = "127.0.0.1:23780";
 
     @Mixin
-    final CompatibilityFlags fronts = new CompatibilityFlags();
+    final CompatibilityFlags compatibility = new CompatibilityFlags();
 
     @Option(names = "--dns-addr", paramLabel = "HOST:PORT", description = "address for DNS over UDP and TCP, or off")
     String dnsAddress = "127.0.0.1:8600";

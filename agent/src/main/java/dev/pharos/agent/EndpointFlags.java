@@ -252,7 +252,7 @@ final class EndpointFlags {
         int max = TLS_VERSIONS.indexOf(given(maxTlsVersion).orElse("TLS1.3"));
         if (min < 0 || max < min) {
             throw new IllegalArgumentException(
-                    "--tls-min-version and --tls-max-version must be TLS1.2 or TLS1.3, in that" + " order, not "
+                    "--tls-min-version and --tls-max-version must be TLS1.2 or TLS1.3, in that order, not "
                             + minTlsVersion + " and " + maxTlsVersion);
         }
         return TLS_VERSIONS.subList(min, max + 1).stream()

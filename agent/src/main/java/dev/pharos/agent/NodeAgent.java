@@ -44,12 +44,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.xbill.DNS.Name;
@@ -63,6 +63,8 @@ final class NodeAgent {
     private final DiscoveryKeys keys;
     private final ScheduledExecutorService timer =
             Executors.newScheduledThreadPool(2, new DefaultThreadFactory("timer", true));
+    private final ExecutorService background =
+            Executors.newFixedThreadPool(DEREGISTERING_THREADS, new DefaultThreadFactory("deregister", true));
 
     private final ProgramMetrics metrics = new ProgramMetrics("pharos_agent_");
     private final FailingInstances failing = new FailingInstances();
@@ -110,13 +112,12 @@ final class NodeAgent {
         String host = options.advertiseHost != null
                 ? options.advertiseHost
                 : discovery.advertisedAddress().host();
-        ExecutorService background =
-                Executors.newFixedThreadPool(DEREGISTERING_THREADS, new DefaultThreadFactory("deregister", true));
+
         own(background::shutdownNow);
         ServiceDefinitionFolder files =
                 own(new ServiceDefinitionFolder(options.servicesDir, defaults(host), discovery, failing, background));
-        Optional<LocalServices> registered = options.fronts.isOn()
-                ? openFronts(urls, sites, client, new Registrar(host, discovery, background))
+        Optional<LocalServices> registered = options.compatibility.isOn()
+                ? openCompatibilityApis(urls, sites, client, host, discovery)
                 : Optional.empty();
 
         parts.listen("DNS", "--dns-addr", options.dnsAddress, address -> new DnsServer(address, responder));
@@ -131,37 +132,34 @@ final class NodeAgent {
                 host);
     }
 
-    /** What registers the instances of this machine. */
-    private record Registrar(String host, DiscoveryClient discovery, Executor background) {}
-
     /** Returns the services of Consul's API, if that is on. */
-    private Optional<LocalServices> openFronts(String urls, SiteIndexes sites, Client client, Registrar registrar)
-            throws IOException {
+    private Optional<LocalServices> openCompatibilityApis(
+            String urls, SiteIndexes sites, Client client, String host, DiscoveryClient discovery) throws IOException {
         CompatibilityServer.Registry registry = new CompatibilityServer.Registry(
                 sites.name(), keys, sites::catalog, () -> sites.links().toList(), options.maxStale);
-        String defaultToken = options.fronts.defaultToken();
+        String defaultToken = options.compatibility.defaultToken();
         Client callers = options.cluster.connectForProxy(
                 urls, Math.min(options.cluster.maxResponseBytes, AgentMemoryPlan.MAX_KEY_READ_BYTES));
-        CompatibilityServer front =
+        CompatibilityServer server =
                 own(new CompatibilityServer(registry, callers, defaultToken, options.dataDir, metrics, parts.memory()));
-        Optional<LocalServices> registered = options.fronts.consulAddress.equals("off")
+        Optional<LocalServices> registered = options.compatibility.consulAddress.equals("off")
                 ? Optional.empty()
                 : Optional.of(own(new LocalServices(
-                        new LocalServices.Place(nodeName(), registrar.host(), sites.name(), zone(), savedDir()),
-                        options.fronts.checkPolicy(),
-                        new LocalServices.Clients(registrar.discovery(), callers, keys),
+                        new LocalServices.Place(nodeName(), host, sites.name(), zone(), savedDir()),
+                        options.compatibility.checkPolicy(),
+                        new LocalServices.Clients(discovery, callers, keys),
                         failing,
-                        registrar.background())));
-        openFront(
-                front,
+                        background)));
+        listenForApi(
+                server,
                 "Consul",
-                options.fronts.consulAddress,
-                () -> new ConsulApi(front, client, registered.orElseThrow()));
-        openFront(front, "Eureka", options.fronts.eurekaAddress, () -> new EurekaApi(front));
+                options.compatibility.consulAddress,
+                () -> new ConsulApi(server, client, registered.orElseThrow()));
+        listenForApi(server, "Eureka", options.compatibility.eurekaAddress, () -> new EurekaApi(server));
         return registered;
     }
 
-    private void openFront(CompatibilityServer front, String product, String url, Supplier<HttpService.Handler> api)
+    private void listenForApi(CompatibilityServer server, String product, String url, Supplier<HttpService.Handler> api)
             throws IOException {
         String name = product.toLowerCase(Locale.ROOT);
         String flag = "--" + name + "-addr";
@@ -179,7 +177,7 @@ final class NodeAgent {
                                 + " who reach it may change everything there",
                         flag);
             }
-            return front.listen(name, address, connection -> tls.ifPresent(secure -> secure.install(connection)), api);
+            return server.listen(name, address, connection -> tls.ifPresent(secure -> secure.install(connection)), api);
         });
     }
 
@@ -231,15 +229,16 @@ final class NodeAgent {
             throw new IllegalArgumentException("--copy-up-to must not be negative; with 0, nothing is copied");
         }
         // These list all services.
-        int maxCopiedKeys =
-                options.skyDnsPublished != null || options.fronts.isOn() ? Integer.MAX_VALUE : options.maxCopiedKeys;
+        int maxCopiedKeys = options.skyDnsPublished != null || options.compatibility.isOn()
+                ? Integer.MAX_VALUE
+                : options.maxCopiedKeys;
         SiteIndexes sites = own(new SiteIndexes(
                 client,
                 Optional.ofNullable(options.site),
                 keys,
                 options.dataDir,
                 maxCopiedKeys,
-                parts.memory().registry(options.fronts.isOn())));
+                parts.memory().registry(options.compatibility.isOn())));
         metrics.addMemory(parts.memory().budget());
         sites.addMetrics(metrics);
         return sites;
@@ -251,22 +250,17 @@ final class NodeAgent {
             Client source = own(site.client().build());
             site.links().forEach(link -> links.add(own(new ImportLink(source, client, link))));
         }
-        parts.memory()
-                .budget()
-                .measure(
-                        "links",
-                        links.size() * options.imports.maxBytes,
-                        () -> links.stream().mapToLong(ImportLink::heldBytes).sum());
+        LongSupplier heldBytes =
+                () -> links.stream().mapToLong(ImportLink::heldBytes).sum();
+        parts.memory().budget().measure("links", links.size() * options.imports.maxBytes, heldBytes);
         metrics.addSamples(
                 "link_active",
                 "Whether this agent is the one that runs the link.",
                 () -> links.stream()
                         .map(link -> new ProgramMetrics.Sample(
                                 Map.of(
-                                        "site",
-                                        link.options().site().site(),
-                                        "prefix",
-                                        link.options().prefix()),
+                                        "site", link.options().site().site(),
+                                        "prefix", link.options().prefix()),
                                 link.isActive() ? 1 : 0))
                         .toList());
     }
@@ -297,7 +291,7 @@ final class NodeAgent {
 
     private ServiceDefinition.Defaults defaults(String host) {
         InstanceAttributes attributes =
-                InstanceAttributes.EMPTY.withZone(zone()).with(ServiceIndex.NODE, nodeName());
+                InstanceAttributes.EMPTY.withZone(zone()).with(InstanceAttributes.NODE, nodeName());
         return new ServiceDefinition.Defaults(host, attributes);
     }
 

@@ -3,8 +3,7 @@
  *
  * <p>It knows the cluster only through the client, so it also works with etcd.
  *
- * <p>Threads: the main thread starts and stops the agent. The threads {@code timer} reread the definitions and confirm
- * the copies.
+ * <p>Threads: the main thread starts and stops the agent. The threads {@code timer} reread the definitions.
  */
 @NullMarked
 package dev.pharos.agent;

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.Type;
 
-/** Consul's API on one agent, and what the other fronts make of its instances. */
+/** Consul's API on one agent, and what the other APIs make of its instances. */
 @Timeout(120)
 final class ConsulTest {
     private static final String REGISTER = "agent/service/register";

@@ -10,7 +10,6 @@ import java.util.function.UnaryOperator;
 
 /** The main class of {@code bin/haproxy-template}. */
 public final class HaproxyTemplateMain {
-
     private HaproxyTemplateMain() {}
 
     public static void main(String[] arguments) {

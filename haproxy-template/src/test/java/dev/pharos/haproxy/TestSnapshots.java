@@ -7,6 +7,7 @@ import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /** Creates services and snapshots for tests. */
@@ -46,7 +47,7 @@ public final class TestSnapshots {
             }
             byName.put(service, snapshot);
         }
-        return new RegistrySnapshot(1, byName, registrySnapshot.folders());
+        return new RegistrySnapshot(1, byName, registrySnapshot.folders(), List.of());
     }
 
     public static ServiceSettings settings(String... namesAndValues) {

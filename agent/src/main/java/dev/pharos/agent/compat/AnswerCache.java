@@ -65,9 +65,8 @@ public final class AnswerCache {
      * @param render runs on another thread, so it may only use immutable values
      */
     public CompletableFuture<Reply> get(Question question, long version, Supplier<Reply> render) {
-        Key key = new Key(
-                question.identity(),
-                question.request().header("Accept-Encoding").contains("gzip"));
+        boolean acceptsGzip = question.request().header("Accept-Encoding").contains("gzip");
+        Key key = new Key(question.identity(), acceptsGzip);
         Answer known = answers.getIfPresent(key);
         if (known != null && known.version() == version) {
             return known.reply();
@@ -79,14 +78,8 @@ public final class AnswerCache {
         answers.put(key, waiting);
         detach(reply.whenComplete((done, failure) -> {
             held.close();
-            answers.asMap()
-                    .replace(
-                            key,
-                            waiting,
-                            new Answer(
-                                    version,
-                                    reply,
-                                    done == null ? 0 : done.body().remaining()));
+            int bytes = done == null ? 0 : done.body().remaining();
+            answers.asMap().replace(key, waiting, new Answer(version, reply, bytes));
         }));
         try {
             return reply.completeAsync(

@@ -43,9 +43,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** The threads, users and answers behind the ports of Consul's and Eureka's API. */
+/**
+ * The threads, users and answers that Consul's and Eureka's API share.
+ *
+ * <p>Both APIs read from the agent's own copy of the registry ({@link GuardedView}), so polling clients don't load the
+ * cluster, and still get answers while it is away. The agent therefore checks reads itself, against the rights that
+ * {@link Users} has loaded. Writes use the caller's own credentials, so the cluster checks them.
+ *
+ * <p>Requests and all state belong to one event loop. {@link AnswerCache} renders answers from immutable values on a
+ * second thread, where users take turns, or addresses in a cluster without users.
+ */
 public final class CompatibilityServer implements AutoCloseable {
-
     /** The largest value of a key in Consul. */
     private static final int MAX_BODY_BYTES = 512 << 10;
 
@@ -84,8 +92,6 @@ public final class CompatibilityServer implements AutoCloseable {
     private final ProgramMetrics metrics;
 
     /**
-     * Creates the front.
-     *
      * @param cluster carries the calls of all users; closed with this
      * @param defaultToken {@code NAME:PASSWORD} of the user that stands for callers without one, or empty
      */

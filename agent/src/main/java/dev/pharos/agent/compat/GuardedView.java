@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The services of one site as the Java client sees them, with names in any case taken as one. Belongs to the event
  * loop.
+ *
+ * <p>Clients of Consul and Eureka believe an empty list, but keep their last one after an error. So {@link #current}
+ * fails while the view can't be trusted: before the first answer, without a usable link, or when it is too old.
+ *
+ * <p>The catalog's snapshots are immutable. The view compares the newest one with the last that it has seen, by
+ * identity, so the listener gets any number of updates as one change.
  */
 public final class GuardedView {
     /** A watch is confirmed far more often, so the cluster is away if the view is older. */

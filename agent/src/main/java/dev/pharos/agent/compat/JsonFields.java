@@ -9,6 +9,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
+import dev.pharos.formats.registry.ServiceInstance;
 import java.io.StringReader;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * An object in a request, read as leniently as Consul and Eureka do: case and underscores in names don't count, null is
@@ -49,6 +51,19 @@ public final class JsonFields {
         } catch (JsonParseException | IllegalStateException malformed) {
             throw new RefusedException(
                     400, "Request decode failed: the body is no JSON object, at " + reader.getPath());
+        }
+    }
+
+    /** Reads what an API has stored in the origin of an instance; empty if it was registered in another way. */
+    public static <T> Optional<T> parseOrigin(ServiceInstance instance, String api, Function<JsonFields, T> parser) {
+        String origin = instance.attributes().origin();
+        try {
+            return origin.startsWith("{\"" + api + "\":")
+                    ? Optional.of(parser.apply(parse(origin).object(api)))
+                    : Optional.empty();
+        } catch (RefusedException malformed) {
+            // Whoever may register can write any origin.
+            return Optional.empty();
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.pharos.agent.compat;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -31,7 +32,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -51,7 +51,7 @@ final class Users implements AutoCloseable {
     private static final Duration RIGHTS_LIFETIME = Duration.ofSeconds(10);
 
     /** How long a request waits for a new answer of the cluster if there is an old one. */
-    private static final long PATIENCE_MILLIS = 500;
+    private static final long REFRESH_WAIT_MILLIS = 500;
 
     private static final Duration OVERLOAD_TOLERANCE = Duration.ofSeconds(35);
     private static final int MAX_USERS = 10_000;
@@ -100,7 +100,7 @@ final class Users implements AutoCloseable {
                         Objects.requireNonNull(login).client().close())
                 .build();
         this.logins = new LoginQueue(loop);
-        Future<?> unused = loop.scheduleWithFixedDelay(this::checkAll, 0, CHECK_SECONDS, TimeUnit.SECONDS);
+        detach(loop.scheduleWithFixedDelay(this::checkAll, 0, CHECK_SECONDS, TimeUnit.SECONDS));
     }
 
     private void checkAll() {
@@ -122,9 +122,8 @@ final class Users implements AutoCloseable {
     /** Completes on the event loop. Fails with 401 if the token is missing or wrong. */
     CompletableFuture<User> find(String token, Tenant address) {
         return isOpen.get()
-                .thenCompose(open -> open
-                        ? CompletableFuture.completedFuture(guest)
-                        : logIn(token.contains(":") ? token : defaultToken, address));
+                .thenCompose(open ->
+                        open ? completedFuture(guest) : logIn(token.contains(":") ? token : defaultToken, address));
     }
 
     private CompletableFuture<Boolean> askIfOpen() {
@@ -134,9 +133,8 @@ final class Users implements AutoCloseable {
                 .withTimeout(TIMEOUT)
                 .get(Get.key("health").serializable().countOnly())
                 .thenApply(answered -> true)
-                .exceptionallyCompose(failure -> isRefusal(failure)
-                        ? CompletableFuture.completedFuture(false)
-                        : CompletableFuture.failedFuture(failure))
+                .exceptionallyCompose(failure ->
+                        isRefusal(failure) ? completedFuture(false) : CompletableFuture.failedFuture(failure))
                 .thenApply(this::mark);
     }
 
@@ -216,7 +214,7 @@ final class Users implements AutoCloseable {
         AuthRpc auth = client.rpc().auth();
         return auth.user(AuthUserGetRequest.newBuilder().setName(name).build(), TIMEOUT)
                 .thenCompose(user -> user.getRolesList().contains("root")
-                        ? CompletableFuture.completedFuture(Rights.ALL)
+                        ? completedFuture(Rights.ALL)
                         : rightsOf(user.getRolesList(), auth))
                 .thenCompose(rights ->
                         confirmToken(client, rights).thenApply(current -> new User(name, token, client, rights)))
@@ -237,9 +235,9 @@ final class Users implements AutoCloseable {
                         .get(Get.key(range.key()).serializable().countOnly())
                         .exceptionallyCompose(failure -> CompletionCause.of(failure) instanceof CallFailedException call
                                         && call.is(EtcdError.PERMISSION_DENIED)
-                                ? CompletableFuture.completedFuture(null)
+                                ? completedFuture(null)
                                 : CompletableFuture.failedFuture(failure)))
-                .orElse(CompletableFuture.completedFuture(null));
+                .orElse(completedFuture(null));
     }
 
     private static CompletableFuture<Rights> rightsOf(List<String> roles, AuthRpc auth) {
@@ -309,7 +307,7 @@ final class Users implements AutoCloseable {
             T old = known;
             // What an earlier run has known counts only after the cluster has had its whole time.
             if (old != null && wasAsked) {
-                CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, loop)
+                CompletableFuture.delayedExecutor(REFRESH_WAIT_MILLIS, TimeUnit.MILLISECONDS, loop)
                         .execute(() -> answer.complete(old));
             }
             detach(question.get().whenCompleteAsync((value, failure) -> onAnswer(value, failure, answer), loop));
@@ -333,7 +331,7 @@ final class Users implements AutoCloseable {
                 answer.completeExceptionally(failure);
                 return;
             }
-            current = CompletableFuture.completedFuture(known);
+            current = completedFuture(known);
 
             T now = known;
             listener.accept(now);
@@ -374,14 +372,15 @@ final class Users implements AutoCloseable {
             detach(loop.schedule(() -> refuse(address, attempt), WAIT_SECONDS, TimeUnit.SECONDS));
             loop.execute(this::startMore);
             return attempt.turn()
-                    .thenCompose(started -> login.get()
-                            .whenComplete((user, failure) -> loop.schedule(
-                                    () -> {
-                                        running.remove(name);
-                                        startMore();
-                                    },
-                                    failure == null ? 0 : PAUSE_MILLIS,
-                                    TimeUnit.MILLISECONDS)));
+                    .thenCompose(started -> login.get().whenComplete((user, failure) -> {
+                        long pauseMillis = failure == null ? 0 : PAUSE_MILLIS;
+                        detach(loop.schedule(() -> release(name), pauseMillis, TimeUnit.MILLISECONDS));
+                    }));
+        }
+
+        private void release(String name) {
+            running.remove(name);
+            startMore();
         }
 
         private void refuse(String address, Attempt attempt) {

@@ -164,9 +164,7 @@ public final class DnsResponder {
         }
         Answer answer = zone.lookUp(name, type);
         if (answer.rcode() == Rcode.NXDOMAIN && name.equals(nameServerOf(zone))) {
-            boolean fits = DnsRecords.fits(ownAddress, type);
-            return Answer.of(
-                    fits ? List.of(Entry.of(DnsRecords.address(name, 0, ownAddress))) : List.of(), Duration.ZERO);
+            return Answer.ofAddress(name, type, 0, ownAddress);
         }
         if (type == Type.ANY && answer.rcode() == Rcode.NOERROR) {
             Entry entry = Entry.of(new HINFORecord(name, DClass.IN, 0, "RFC8482", ""));

@@ -1,5 +1,6 @@
 package dev.pharos.agent.dns;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +48,12 @@ public interface DnsZone {
 
         static Answer of(List<Entry> entries, Duration age) {
             return new Answer(Rcode.NOERROR, entries, age);
+        }
+
+        /** Returns an address that never changes, if it has the type of the question. */
+        static Answer ofAddress(Name name, int type, long ttl, InetAddress address) {
+            boolean fits = DnsRecords.fits(address, type);
+            return of(fits ? List.of(Entry.of(DnsRecords.address(name, ttl, address))) : List.of(), Duration.ZERO);
         }
 
         Answer withAge(Duration other) {

@@ -46,46 +46,34 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Catalogs are opened and closed one at a time, on callback threads.
  */
 public final class FollowedServices implements AutoCloseable {
-
     private static final System.Logger LOG = System.getLogger(FollowedServices.class.getName());
-
     private static final int MAX_SERVICES = 1000;
-
     private static final Duration MAX_UNUSED = Duration.ofDays(1);
-
     private static final int MAX_SEARCHED_NAMES = 10_000;
-
     private static final int MAX_SEARCHES = 64;
 
     /** How long a question waits for a service. Resolvers ask again after two seconds at the earliest. */
     private static final Duration SEARCH_TIMEOUT = Duration.ofMillis(1500);
 
     private static final String FILE_SUFFIX = ".service";
-
     private static final CompletableFuture<Void> LOADED = CompletableFuture.completedFuture(null);
 
     private final Client client;
-
     private final Options options;
-
     private final Executor serial;
-
     private final BiConsumer<String, Optional<ServiceSnapshot>> listener;
-
     private final Cache<String, Copy> single;
-
     private final Cache<String, Search> searches = Caffeine.newBuilder()
             .maximumSize(MAX_SEARCHED_NAMES)
             .executor(Runnable::run)
             .build();
-
     private final Semaphore searchPermits = new Semaphore(MAX_SEARCHES);
 
     /** The copy of all services. At most one of this and the next field is set. */
     private volatile @Nullable Copy whole;
 
     /** Has no keys. Its age says whether the registry answers, and its file that services are followed one by one. */
-    private volatile @Nullable PrefixCache pulse;
+    private volatile @Nullable PrefixCache heartbeat;
 
     /** Whether the registry is known to be too large for a copy, from now or from an earlier run. */
     private volatile boolean isOnDemand;
@@ -114,7 +102,7 @@ public final class FollowedServices implements AutoCloseable {
             return file.resolveSibling(file.getFileName() + ".d");
         }
 
-        private Path pulseFile() {
+        private Path heartbeatFile() {
             return folder().resolve("registry");
         }
     }
@@ -145,9 +133,9 @@ public final class FollowedServices implements AutoCloseable {
                 || (options.maxCopiedKeys() > 0 && Files.exists(options.file()))) {
             copyAll();
         } else {
-            isOnDemand = options.maxCopiedKeys() == 0 || Files.exists(options.pulseFile());
+            isOnDemand = options.maxCopiedKeys() == 0 || Files.exists(options.heartbeatFile());
             savedServices().forEach(this::follow);
-            detach(openPulse().ready().thenRun(this::measure));
+            detach(openHeartbeat().ready().thenRun(this::measure));
         }
     }
 
@@ -161,9 +149,9 @@ public final class FollowedServices implements AutoCloseable {
     }
 
     /** No service has an empty name. */
-    private PrefixCache openPulse() {
-        PrefixCache opened = PrefixCache.open(client, options.storedKeys().rootPrefix() + "/", options.pulseFile());
-        pulse = opened;
+    private PrefixCache openHeartbeat() {
+        PrefixCache opened = PrefixCache.open(client, options.storedKeys().rootPrefix() + "/", options.heartbeatFile());
+        heartbeat = opened;
         return opened;
     }
 
@@ -192,14 +180,14 @@ public final class FollowedServices implements AutoCloseable {
         isOnDemand = false;
         single.asMap().values().forEach(Copy::discard);
         single.invalidateAll();
-        PrefixCache previous = requireNonNull(pulse);
-        pulse = null;
+        PrefixCache previous = requireNonNull(heartbeat);
+        heartbeat = null;
         previous.close();
         copyAll();
     }
 
     private void copyAll() {
-        delete(options.pulseFile());
+        delete(options.heartbeatFile());
         Copy copy = new Copy(options.keys().rootPrefix(), options.file());
         whole = copy;
         detach(copy.catalog
@@ -212,7 +200,7 @@ public final class FollowedServices implements AutoCloseable {
         copy.catalog.addListener(update -> serial.execute(() -> {
             int keys = copy.catalog.rawSnapshot().size();
             if (keys > options.maxCopiedKeys() && whole == copy && copy.catalog.isReady() && !isClosed) {
-                openPulse();
+                openHeartbeat();
                 followOnDemand(keys);
                 whole = null;
                 copy.discard();
@@ -312,7 +300,7 @@ public final class FollowedServices implements AutoCloseable {
     /** Returns how long ago the registry has answered. */
     Duration age() {
         Copy all = whole;
-        PrefixCache own = pulse;
+        PrefixCache own = heartbeat;
         if (all != null) {
             return all.age();
         }
@@ -323,7 +311,7 @@ public final class FollowedServices implements AutoCloseable {
     public Optional<String> refusal() {
         return catalog()
                 .flatMap(ServiceCatalog::refusal)
-                .or(() -> Optional.ofNullable(pulse).flatMap(PrefixCache::refusal));
+                .or(() -> Optional.ofNullable(heartbeat).flatMap(PrefixCache::refusal));
     }
 
     /** Returns the catalog of all services, while the whole registry is copied. */
@@ -343,7 +331,7 @@ public final class FollowedServices implements AutoCloseable {
     public void close() {
         Runnable closeAll = () -> {
             catalog().ifPresent(ServiceCatalog::close);
-            Optional.ofNullable(pulse).ifPresent(PrefixCache::close);
+            Optional.ofNullable(heartbeat).ifPresent(PrefixCache::close);
             single.asMap().values().forEach(copy -> copy.catalog.close());
         };
         isClosed = true;
@@ -352,7 +340,6 @@ public final class FollowedServices implements AutoCloseable {
 
     /** A catalog that feeds the listener. */
     private final class Copy {
-
         final ServiceCatalog catalog;
 
         /** Completes when the listener has got the services, from the registry or from the file. */

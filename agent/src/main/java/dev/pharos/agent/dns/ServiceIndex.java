@@ -5,11 +5,13 @@ import com.github.benmanes.caffeine.cache.CacheLoader;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.client.Client;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.wire.internal.GoDuration;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -30,9 +32,6 @@ import java.util.stream.Stream;
 
 /** The services of one site, prepared for questions by name, by node and by address. Thread-safe. */
 public final class ServiceIndex implements AutoCloseable {
-    /** The key in an instance's metadata that names its machine. */
-    public static final String NODE = "node";
-
     private static final System.Logger LOG = System.getLogger(ServiceIndex.class.getName());
     private static final int MAX_HOST_NAMES = 10_000;
     private static final Duration HOST_NAME_REFRESH = Duration.ofSeconds(30);
@@ -68,10 +67,7 @@ public final class ServiceIndex implements AutoCloseable {
                     try {
                         return List.of(InetAddress.getAllByName(host));
                     } catch (UnknownHostException unknown) {
-                        LOG.log(
-                                System.Logger.Level.WARNING,
-                                "can''t resolve the host of an instance: {0}",
-                                unknown.getMessage());
+                        LOG.log(Level.WARNING, "can''t resolve the host of an instance: {0}", unknown.getMessage());
                         return known;
                     }
                 }
@@ -80,7 +76,8 @@ public final class ServiceIndex implements AutoCloseable {
     /** @param address empty if the instance has registered a host name */
     record Instance(ServiceInstance registered, Optional<InetAddress> address, boolean isPreserved) {
         String node() {
-            return registered.attributes().metadata().getOrDefault(NODE, "").toLowerCase(Locale.ROOT);
+            Map<String, String> metadata = registered.attributes().metadata();
+            return metadata.getOrDefault(InstanceAttributes.NODE, "").toLowerCase(Locale.ROOT);
         }
     }
 
@@ -177,7 +174,7 @@ public final class ServiceIndex implements AutoCloseable {
                     .map(GoDuration::parse)
                     .filter(ttl -> !ttl.isNegative() && ttl.toSeconds() <= Integer.MAX_VALUE);
         } catch (IllegalArgumentException malformed) {
-            LOG.log(System.Logger.Level.WARNING, "ignored the setting dns-ttl: {0}", malformed.getMessage());
+            LOG.log(Level.WARNING, "ignored the setting dns-ttl: {0}", malformed.getMessage());
             return Optional.empty();
         }
     }

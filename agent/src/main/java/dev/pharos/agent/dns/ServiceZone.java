@@ -1,5 +1,7 @@
 package dev.pharos.agent.dns;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.agent.dns.DnsServer.DnsOptions;
 import dev.pharos.agent.dns.ServiceIndex.Instance;
 import dev.pharos.agent.dns.ServiceIndex.Service;
@@ -23,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -48,8 +49,12 @@ import org.xbill.DNS.Type;
  *   NODE.node                       the addresses of the instances on a machine
  *   HEX.addr                        an address; the target of SRV records
  * </pre>
+ *
+ * @param ownChecks returns why this machine's checks rule an instance out, or an empty text
  */
-public final class ServiceZone implements DnsZone {
+public record ServiceZone(
+        Name origin, SiteIndexes sites, DnsOptions options, Function<ServiceInstance, String> ownChecks)
+        implements DnsZone {
     private static final String SERVICE = "service";
     private static final Set<String> KINDS = Set.of(SERVICE, "node", "addr");
     private static final Pattern HEX_ADDRESS = Pattern.compile("\\p{XDigit}{8}|\\p{XDigit}{32}");
@@ -58,13 +63,7 @@ public final class ServiceZone implements DnsZone {
     private static final int MAX_SERVICE_LABELS = 6;
 
     private static final Duration FREQUENT_SEARCH = Duration.ofSeconds(1);
-
     private static final Duration RARE_SEARCH = Duration.ofMinutes(1);
-
-    private final Name origin;
-    private final DnsOptions options;
-    private final SiteIndexes sites;
-    private final Function<ServiceInstance, String> ownChecks;
 
     /**
      * The site that a question is about.
@@ -80,24 +79,6 @@ public final class ServiceZone implements DnsZone {
 
     /** A question for instances. A port's name counts only for instances that have it; for others it is a filter. */
     private record Selection(Service service, List<String> filter, String portOrFilter) {}
-
-    /**
-     * Creates the zone of a registry.
-     *
-     * @param ownChecks returns why this machine's checks rule an instance out, or an empty text
-     */
-    public ServiceZone(
-            Name origin, SiteIndexes sites, DnsOptions options, Function<ServiceInstance, String> ownChecks) {
-        this.ownChecks = ownChecks;
-        this.origin = origin;
-        this.sites = sites;
-        this.options = options;
-    }
-
-    @Override
-    public Name origin() {
-        return origin;
-    }
 
     @Override
     public Answer lookUp(Name name, int type) {
@@ -155,7 +136,7 @@ public final class ServiceZone implements DnsZone {
                 .flatMap(age -> lookUpService(name, type, labels, site, age));
         if (known.isPresent()) {
             // What looks like a filter may be part of the name of another service.
-            Future<?> unused = followed.load(names, RARE_SEARCH);
+            detach(followed.load(names, RARE_SEARCH));
             return known.get();
         }
         names.addAll(
@@ -302,8 +283,8 @@ public final class ServiceZone implements DnsZone {
         }
         Arrays.sort(order);
         List<Instance> shuffled = new ArrayList<>();
-        for (int i = 0; i < order.length; i++) {
-            shuffled.add(instances.get((int) order[i]));
+        for (long key : order) {
+            shuffled.add(instances.get((int) key));
         }
         return shuffled;
     }
@@ -419,14 +400,11 @@ public final class ServiceZone implements DnsZone {
     }
 
     private Optional<Answer> lookUpAddress(Name name, int type, String label) {
+        long ttl = options.ttl().toSeconds();
         return Optional.of(label)
                 .filter(HEX_ADDRESS.asMatchPredicate())
                 .flatMap(hex -> DnsRecords.toAddress(HexFormat.of().parseHex(hex)))
-                .map(address -> DnsRecords.fits(address, type)
-                        ? List.of(
-                                Entry.of(DnsRecords.address(name, options.ttl().toSeconds(), address)))
-                        : List.<Entry>of())
-                .map(entries -> Answer.of(entries, Duration.ZERO));
+                .map(address -> Answer.ofAddress(name, type, ttl, address));
     }
 
     @Override

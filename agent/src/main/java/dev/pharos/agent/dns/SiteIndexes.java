@@ -1,5 +1,6 @@
 package dev.pharos.agent.dns;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
@@ -41,6 +42,8 @@ public final class SiteIndexes implements AutoCloseable {
     private final Optional<PrefixCache> linkKeys;
     private final Map<String, ServiceIndex> imported = new ConcurrentHashMap<>();
     private volatile List<SiteLink> links = List.of();
+
+    @GuardedBy("this")
     private boolean isClosed;
 
     /**
@@ -134,12 +137,9 @@ public final class SiteIndexes implements AutoCloseable {
                 "1 for the state of a link: waiting, current, stale or dropped.",
                 () -> links().map(link -> new Sample(
                                 Map.of(
-                                        "site",
-                                        link.site(),
-                                        "prefix",
-                                        link.prefix(),
-                                        "state",
-                                        link.state().text()),
+                                        "site", link.site(),
+                                        "prefix", link.prefix(),
+                                        "state", link.state().text()),
                                 1))
                         .toList());
         metrics.addSamples(
@@ -153,15 +153,12 @@ public final class SiteIndexes implements AutoCloseable {
                         .toList());
         metrics.addSamples("site_share", "The part of a service's calls that goes to a site.", () -> {
             List<Sample> samples = new ArrayList<>();
-            local.services()
-                    .forEach((service, known) -> known.sites()
-                            .forEach(share -> samples.add(new Sample(
-                                    Map.of(
-                                            "service",
-                                            service,
-                                            "site",
-                                            share.site().equals(SiteShare.LOCAL) ? name : share.site()),
-                                    share.share()))));
+            local.services().forEach((service, known) -> {
+                for (SiteShare share : known.sites()) {
+                    String site = share.site().equals(SiteShare.LOCAL) ? name : share.site();
+                    samples.add(new Sample(Map.of("service", service, "site", site), share.share()));
+                }
+            });
             return samples;
         });
     }

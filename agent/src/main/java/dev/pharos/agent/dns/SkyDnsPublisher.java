@@ -1,6 +1,8 @@
 package dev.pharos.agent.dns;
 
-import com.google.gson.JsonObject;
+import static dev.pharos.runtime.text.JsonBuilder.object;
+
+import com.google.common.collect.Lists;
 import com.google.gson.JsonPrimitive;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
@@ -16,6 +18,7 @@ import dev.pharos.recipes.election.Election;
 import dev.pharos.recipes.election.LeaderLatch;
 import dev.pharos.recipes.election.Leadership;
 import dev.pharos.recipes.session.Session;
+import dev.pharos.runtime.text.JsonBuilder;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.HashMap;
@@ -113,16 +116,15 @@ public final class SkyDnsPublisher implements AutoCloseable {
     private Map<String, String> wantedRecords(Map<String, ServiceSnapshot> services) {
         Map<String, String> wanted = new HashMap<>();
         services.forEach((service, snapshot) -> snapshot.available().forEach(instance -> {
-            JsonObject json = new JsonObject();
-            json.addProperty("host", instance.host());
-            json.addProperty("port", instance.port());
-            json.addProperty("weight", DnsRecords.srvWeightOf(instance));
-            json.addProperty("ttl", TTL_SECONDS);
-            json.addProperty("publisher", mark);
+            JsonBuilder json = object("host", instance.host())
+                    .with("port", instance.port())
+                    .with("weight", DnsRecords.srvWeightOf(instance))
+                    .with("ttl", TTL_SECONDS)
+                    .with("publisher", mark);
             // The hash keeps ids apart that differ only in what a label can't have.
             String id = toLabel(instance.id()) + "-"
                     + Integer.toHexString(instance.id().hashCode());
-            List<String> labels = SkyDnsZone.reversed(Stream.of(service.split("\\.", -1))
+            List<String> labels = Lists.reverse(Stream.of(service.split("\\.", -1))
                     .map(SkyDnsPublisher::toLabel)
                     .toList());
             wanted.put(prefix + String.join("/", labels) + "/" + id, json.toString());

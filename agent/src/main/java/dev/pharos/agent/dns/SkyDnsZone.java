@@ -1,5 +1,6 @@
 package dev.pharos.agent.dns;
 
+import com.google.common.collect.Lists;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.pharos.agent.dns.DnsServer.DnsOptions;
@@ -30,16 +31,13 @@ import org.xbill.DNS.Type;
 /**
  * The records that SkyDNS and CoreDNS' plugin {@code etcd} read: JSON under the reversed labels of their names, such as
  * {@code /skydns/org/example/db/1}. A name has the records of all keys below its own, or else that of its own key.
+ *
+ * @param keys a copy of all keys below {@code path}, which has no slash at its end
  */
-public final class SkyDnsZone implements DnsZone {
+public record SkyDnsZone(Name origin, String path, PrefixCache keys, DnsOptions options) implements DnsZone {
     private static final Set<String> WILDCARDS = Set.of("*", "any");
     private static final int DEFAULT_PRIORITY = 10;
     private static final int DEFAULT_WEIGHT = 100;
-
-    private final Name origin;
-    private final String path;
-    private final PrefixCache keys;
-    private final DnsOptions options;
 
     /** The value of one key, and the name that the key stands for. */
     private record Item(Name name, JsonObject json) {
@@ -54,28 +52,9 @@ public final class SkyDnsZone implements DnsZone {
         }
     }
 
-    /** @param keys a copy of all keys below {@code path}, which has no slash at its end */
-    public SkyDnsZone(Name origin, String path, PrefixCache keys, DnsOptions options) {
-        this.origin = origin;
-        this.path = path;
-        this.keys = keys;
-        this.options = options;
-    }
-
     /** Returns the key that stands for a name. */
     static String keyOf(String path, Name name) {
-        return path + "/" + String.join("/", reversed(DnsRecords.labelsBefore(name, Name.root)));
-    }
-
-    static List<String> reversed(List<String> labels) {
-        List<String> copy = new ArrayList<>(labels);
-        Collections.reverse(copy);
-        return copy;
-    }
-
-    @Override
-    public Name origin() {
-        return origin;
+        return path + "/" + String.join("/", Lists.reverse(DnsRecords.labelsBefore(name, Name.root)));
     }
 
     private Duration age() {
@@ -149,7 +128,7 @@ public final class SkyDnsZone implements DnsZone {
     /** One malformed value must not take the other records of a name with it. */
     private Optional<Entry> decode(KeyValue pair, Function<Item, Optional<Entry>> toEntry) {
         try {
-            List<String> labels = reversed(
+            List<String> labels = Lists.reverse(
                     List.of(pair.key().toUtf8().substring(path.length() + 1).split("/")));
             JsonObject json = JsonParser.parseString(pair.value().toUtf8()).getAsJsonObject();
             return DnsRecords.parseName(String.join(".", labels)).flatMap(name -> toEntry.apply(new Item(name, json)));
@@ -180,17 +159,11 @@ public final class SkyDnsZone implements DnsZone {
                 .toList();
         int priority = item.number("priority", DEFAULT_PRIORITY);
         return switch (type) {
-            case Type.SRV ->
-                Optional.of(new Entry(
-                        new SRVRecord(
-                                name,
-                                DClass.IN,
-                                ttl,
-                                priority,
-                                item.number("weight", DEFAULT_WEIGHT),
-                                item.number("port", 0),
-                                target),
-                        additional));
+            case Type.SRV -> {
+                int weight = item.number("weight", DEFAULT_WEIGHT);
+                Record srv = new SRVRecord(name, DClass.IN, ttl, priority, weight, item.number("port", 0), target);
+                yield Optional.of(new Entry(srv, additional));
+            }
             case Type.MX ->
                 Optional.of(new Entry(new MXRecord(name, DClass.IN, ttl, priority, target), additional))
                         .filter(mail -> item.text("mail").equals("true"));

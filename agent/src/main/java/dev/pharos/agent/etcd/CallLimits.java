@@ -45,7 +45,6 @@ import org.jspecify.annotations.Nullable;
  * tell which user a token stands for. Owned by the event loop.
  */
 final class CallLimits implements ServerInterceptor {
-
     private static final int CONNECTION_BYTES = 10 * 1024;
     private static final int WAITING_CALL_BYTES = 4 * 1024;
     private static final int FRAME_OVERHEAD_BYTES = 256;

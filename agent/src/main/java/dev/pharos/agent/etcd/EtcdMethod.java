@@ -27,7 +27,6 @@ import java.util.stream.Stream;
  * @param schema empty for a method that this program doesn't know, which is forwarded as a stream in both directions
  */
 record EtcdMethod(MethodDescriptor<byte[], byte[]> descriptor, Optional<Descriptors.MethodDescriptor> schema) {
-
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new BytesMarshaller();
 
     private static final Map<String, EtcdMethod> KNOWN = Stream.of(

@@ -1,6 +1,7 @@
 package dev.pharos.agent.etcd;
 
-import com.google.gson.JsonObject;
+import static dev.pharos.runtime.text.JsonBuilder.object;
+
 import dev.pharos.agent.etcd.ReadProbes.Consistency;
 import dev.pharos.agent.etcd.ReadProbes.Probe;
 import dev.pharos.agent.memory.AgentMemoryPlan;
@@ -19,6 +20,7 @@ import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
+import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
@@ -26,23 +28,33 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An etcd endpoint in front of a cluster. Callers have their own permissions, never those of the agent. Its public
- * methods are thread-safe.
+ * An etcd endpoint in front of a cluster, which lets many local clients cost the cluster about as much as one.
+ *
+ * <p>Watches share feeds ({@link SharedWatches}), and lease renewals share streams ({@link SharedLeaseRenewals}). Reads
+ * of followed prefixes come from a local copy ({@link PrefixViewReader}). All other calls pass through as bytes
+ * ({@link PassThroughCall}), so fields and methods that are newer than this program work, too.
+ *
+ * <p>Callers have their own permissions, never those of the agent. The agent can't tell which user a token stands for,
+ * so only callers with equal credentials share a stream, and the copy answers only those whom the cluster has allowed
+ * to read it ({@link ReadProbes}).
+ *
+ * <p>The client's event loop runs the listener, all calls and the connections to the cluster, so nothing needs a lock.
+ * The public methods are thread-safe.
  */
 public final class EtcdProxy implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(EtcdProxy.class.getName());
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+    private static final long STOP_SECONDS = 2;
     private static final Probe HEALTH =
             Probe.of(Caller.ANONYMOUS, KeyRange.single(Bytes.fromUtf8("health")), Consistency.LINEARIZABLE);
 
@@ -85,7 +97,7 @@ public final class EtcdProxy implements AutoCloseable {
         this.probes = new ReadProbes(upstream);
         this.views = new PrefixViewReader(upstream, probes, followed, options.maxViewBytes());
         this.watches = new SharedWatches(
-                upstream, probes, followed.stream().map(KeyRange::prefix).toList(), options.maxSharedWatches());
+                upstream, followed.stream().map(KeyRange::prefix).toList(), options.maxSharedWatches());
         memory.budget().reserve("watch-history", AgentMemoryPlan.WATCH_HISTORY_BYTES);
         memory.budget().measure("followed-prefixes", followed.size() * options.maxViewBytes(), views::heldBytes);
         this.renewals = new SharedLeaseRenewals(upstream);
@@ -113,19 +125,19 @@ public final class EtcdProxy implements AutoCloseable {
                 return fullName.startsWith(Multiplexing.OWN_METHODS) ? null : define(EtcdMethod.named(fullName));
             }
         };
-        ProxyListener listener = ProxyListener.open(listenerOptions, memory, upstream.loop(), methods, this::page);
+        Server listener = ProxyListener.open(listenerOptions, memory, upstream.loop(), methods, this::page);
         return () -> stop(listener);
     }
 
     /** Streams end at once, and other calls get a moment to finish. Their clients see a server that has stopped. */
-    private void stop(ProxyListener listener) throws InterruptedException {
-        listener.refuseNewCalls();
+    private void stop(Server listener) throws InterruptedException {
+        listener.shutdown();
         endCalls(method -> !method.isUnary());
-        if (!listener.awaitClosed(STOP_TIMEOUT)) {
+        if (!listener.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
             endCalls(method -> true);
-            listener.awaitClosed(STOP_TIMEOUT);
+            listener.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
         }
-        listener.close();
+        listener.shutdownNow();
     }
 
     private void endCalls(Predicate<EtcdMethod> which) {
@@ -165,6 +177,7 @@ public final class EtcdProxy implements AutoCloseable {
             return new ServerCall.Listener<>() {};
         }
         LocalCall local = route(method, call, headers);
+        local.start();
         openCalls.put(local, method);
         Context.current().addListener(ended -> openCalls.remove(local), upstream.loop());
         return local;
@@ -172,14 +185,12 @@ public final class EtcdProxy implements AutoCloseable {
 
     private LocalCall route(EtcdMethod method, ServerCall<byte[], byte[]> call, Metadata headers) {
         if (method.is(Rpc.WATCH)) {
-            return watches.startCall(call, headers);
+            return new LocalWatchStream(call, headers, watches, upstream, probes);
         }
         if (method.is(Rpc.LEASE_KEEP_ALIVE)) {
-            return renewals.startCall(call, headers);
+            return renewals.newCall(call, headers);
         }
-        PassThroughCall forwarding = new PassThroughCall(method, call, headers, upstream, views);
-        forwarding.start();
-        return forwarding;
+        return new PassThroughCall(method, call, headers, upstream, views);
     }
 
     private CompletableFuture<Reply> page(Request request) {
@@ -197,19 +208,19 @@ public final class EtcdProxy implements AutoCloseable {
     /** A refusal also shows that the cluster works, as it does for {@code etcdctl endpoint health}. */
     private CompletableFuture<Reply> health() {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
-        upstream.loop()
-                .execute(() -> probes.ask(HEALTH, result -> {
-                    JsonObject json = new JsonObject();
-                    json.addProperty("health", Boolean.toString(!result.isUnavailable()));
-                    json.addProperty(
-                            "reason",
-                            result.isUnavailable()
-                                    ? "no member with a leader answers: "
-                                            + result.status().getDescription()
-                                    : "");
-                    reply.complete(Reply.json(result.isUnavailable() ? 503 : 200, json.toString()));
-                }));
+        upstream.loop().execute(() -> probes.ask(HEALTH, result -> reply.complete(healthOf(result))));
         return reply;
+    }
+
+    private static Reply healthOf(ReadProbes.Result result) {
+        boolean isHealthy = !result.isUnavailable();
+        String reason = isHealthy
+                ? ""
+                : "no member with a leader answers: " + result.status().getDescription();
+        String json = object("health", Boolean.toString(isHealthy))
+                .with("reason", reason)
+                .toString();
+        return Reply.json(isHealthy ? 200 : 503, json);
     }
 
     /** Adds the metrics of the rest of the agent to the page, because its own API only listens on loopback. */

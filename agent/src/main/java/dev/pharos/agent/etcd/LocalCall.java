@@ -16,7 +16,6 @@ import java.util.Optional;
 
 /** A call of a local client, with its messages as bytes. It ends once; whatever is sent later is dropped. */
 abstract class LocalCall extends ServerCall.Listener<byte[]> {
-
     private final ServerCall<byte[], byte[]> call;
     private final Caller caller;
     private final Account memory = ChargedCall.currentAccount();
@@ -28,6 +27,11 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
         this.call = call;
         this.caller = Caller.of(headers);
         this.requiresLeader = CallHeaders.isSet(headers, CallHeaders.HAS_LEADER);
+    }
+
+    /** Starts to read requests. */
+    void start() {
+        readRequest();
     }
 
     /** Releases what the call holds. Called once, whichever side has ended it. */

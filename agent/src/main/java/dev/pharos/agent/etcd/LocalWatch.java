@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * One watch of a local client. All that it remembers is the next revision that the client needs, so it can move from
  * one feed to another without losing or repeating an event.
  */
-final class LocalWatch implements WatchFeed.Subscriber {
+final class LocalWatch {
     /** A response gets no further revision once it has this size. */
     private static final int BATCH_BYTES = 256 << 10;
 
@@ -93,8 +93,8 @@ final class LocalWatch implements WatchFeed.Subscriber {
         return request.getStartRevision();
     }
 
-    @Override
-    public long nextRevision() {
+    /** Returns the first revision that the client still needs. */
+    long nextRevision() {
         return nextRevision;
     }
 
@@ -253,8 +253,7 @@ final class LocalWatch implements WatchFeed.Subscriber {
     }
 
     /** A cluster that was restored or replaced has other events for the same revisions. Only the client can decide. */
-    @Override
-    public void onConnected(ResponseHeader header) {
+    void onConnected(ResponseHeader header) {
         ResponseHeader before = beforeFailure;
         beforeFailure = null;
         if (before != null
@@ -265,23 +264,23 @@ final class LocalWatch implements WatchFeed.Subscriber {
         }
     }
 
-    @Override
-    public Account openAccount() {
+    /** Opens an account of the client, for events that no subscriber has taken. */
+    Account openAccount() {
         return stream.openResponseAccount();
     }
 
-    @Override
-    public void onOverdrawn() {
+    /** That account has no room for them. */
+    void onOverdrawn() {
         stream.interrupt("too many events wait for this client");
     }
 
-    @Override
-    public void onAdvanced() {
+    /** There are new events, or a new {@link WatchFeed#reportedRevision}. */
+    void onAdvanced() {
         stream.wake(this);
     }
 
-    @Override
-    public void onIdle() {
+    /** The cluster has sent its periodic progress notification. */
+    void onIdle() {
         WatchFeed source = feed;
         if (source == null || !request.getProgressNotify()) {
             stream.wake(this);
@@ -295,8 +294,8 @@ final class LocalWatch implements WatchFeed.Subscriber {
         }
     }
 
-    @Override
-    public void onCanceled(WatchResponse response) {
+    /** The cluster has refused or cancelled the watch, which ends the feed. */
+    void onCanceled(WatchResponse response) {
         feed = null;
         if (isClosed) {
             return;
@@ -327,8 +326,8 @@ final class LocalWatch implements WatchFeed.Subscriber {
         }
     }
 
-    @Override
-    public void onFailed(Status status, Metadata trailers, boolean wasConnected) {
+    /** The feed has ended for another reason. */
+    void onFailed(Status status, Metadata trailers, boolean wasConnected) {
         feed = null;
         if (beforeFailure == null) {
             beforeFailure = stream.newestHeader();

@@ -66,6 +66,7 @@ final class LocalWatchStream extends LocalCall {
         this.probes = probes;
     }
 
+    @Override
     void start() {
         sendHeaders(new Metadata());
         readRequest();
@@ -184,12 +185,9 @@ final class LocalWatchStream extends LocalCall {
             shared.addWatch();
             long id = request.getWatchId() != 0 ? request.getWatchId() : assignId();
             long start = request.getStartRevision() != 0 ? request.getStartRevision() : header.getRevision() + 1;
-            LocalWatch watch = new LocalWatch(
-                    this,
-                    shared,
-                    request.toBuilder().setWatchId(id).setStartRevision(start).build(),
-                    topic,
-                    bytes);
+            WatchCreateRequest complete =
+                    request.toBuilder().setWatchId(id).setStartRevision(start).build();
+            LocalWatch watch = new LocalWatch(this, shared, complete, topic, bytes);
             watches.put(id, watch);
             respond(WatchResponse.newBuilder().setHeader(header).setWatchId(id).setCreated(true));
             if (mayBeCompacted) {

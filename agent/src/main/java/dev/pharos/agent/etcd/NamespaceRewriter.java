@@ -38,10 +38,9 @@ record NamespaceRewriter(Namespace namespace) {
     ServerCallHandler<byte[], byte[]> wrap(EtcdMethod method, ServerCallHandler<byte[], byte[]> handler) {
         if (method.schema().isEmpty() && !method.name().startsWith("grpc.health.")) {
             return (call, headers) -> {
-                call.close(
-                        Status.UNIMPLEMENTED.withDescription("the agent doesn't know the keys of " + method.name()
-                                + ", so it can't keep them within its --namespace"),
-                        new Metadata());
+                String reason = "the agent doesn't know the keys of " + method.name()
+                        + ", so it can't keep them within its --namespace";
+                call.close(Status.UNIMPLEMENTED.withDescription(reason), new Metadata());
                 return new ServerCall.Listener<>() {};
             };
         }

@@ -21,6 +21,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,7 @@ final class PassThroughCall extends LocalCall {
         this.views = views;
     }
 
+    @Override
     void start() {
         if (!method.isUnary()) {
             connect(method.leaderRequirement(), RetryPolicy.ONCE);
@@ -106,7 +108,7 @@ final class PassThroughCall extends LocalCall {
         } else if (request == null) {
             end(Status.INTERNAL.withDescription("a unary call has no request"));
         } else if (method.is(Rpc.RANGE)) {
-            parse(RangeRequest.parser(), request).ifPresent(range -> views.read(new RangeRead(range, request)));
+            parse(RangeRequest.parser(), request).ifPresent(range -> views.read(new RangeRead(this, range)));
         } else if (method.is(Rpc.TXN)) {
             forwardTxn(request);
         } else {
@@ -134,10 +136,8 @@ final class PassThroughCall extends LocalCall {
     }
 
     private void forwardRead(byte[] request, boolean isSerializable) {
-        forwardUnary(
-                request,
-                isSerializable ? LeaderRequirement.NOT_REQUIRED : LeaderRequirement.REQUIRED,
-                RetryPolicy.REPEATABLE);
+        LeaderRequirement leader = isSerializable ? LeaderRequirement.NOT_REQUIRED : LeaderRequirement.REQUIRED;
+        forwardUnary(request, leader, RetryPolicy.REPEATABLE);
     }
 
     private void forwardUnary(byte[] request, LeaderRequirement leader, RetryPolicy retryPolicy) {
@@ -215,46 +215,31 @@ final class PassThroughCall extends LocalCall {
         }
     }
 
-    private final class RangeRead implements PrefixViewReader.Read {
-        private final RangeRequest request;
-        private final byte[] encoded;
-
-        RangeRead(RangeRequest request, byte[] encoded) {
-            this.request = request;
-            this.encoded = encoded;
+    /** The range request of a call. Exactly one of {@link #answer}, {@link #fail} and {@link #forward} is called. */
+    record RangeRead(PassThroughCall call, RangeRequest request) {
+        Caller caller() {
+            return call.caller();
         }
 
-        @Override
-        public RangeRequest request() {
-            return request;
+        /** Whether the caller prefers an error to an answer while the cluster is away. */
+        boolean refusesStale() {
+            return call.requiresLeader();
         }
 
-        @Override
-        public Caller caller() {
-            return PassThroughCall.this.caller();
-        }
-
-        @Override
-        public boolean refusesStale() {
-            return requiresLeader();
-        }
-
-        @Override
-        public void answer(RangeResponse response) {
-            if (admit(response.getSerializedSize())) {
-                send(response.toByteArray());
-                end(Status.OK);
+        void answer(RangeResponse response) {
+            if (call.admit(response.getSerializedSize())) {
+                call.send(response.toByteArray());
+                call.end(Status.OK);
             }
         }
 
-        @Override
-        public void fail(Status status, Metadata trailers) {
-            end(status, trailers);
+        void fail(Status status, Metadata trailers) {
+            call.end(status, trailers);
         }
 
-        @Override
-        public void forward() {
-            forwardRead(encoded, request.getSerializable());
+        /** Passes the request to the cluster. */
+        void forward() {
+            call.forwardRead(Objects.requireNonNull(call.onlyRequest), request.getSerializable());
         }
     }
 

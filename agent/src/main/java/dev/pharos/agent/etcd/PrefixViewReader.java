@@ -2,13 +2,12 @@ package dev.pharos.agent.etcd;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pharos.agent.etcd.PassThroughCall.RangeRead;
 import dev.pharos.agent.etcd.ReadProbes.Consistency;
 import dev.pharos.agent.etcd.ReadProbes.Probe;
-import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -39,23 +38,6 @@ final class PrefixViewReader {
     private static final Duration BACKGROUND_INTERVAL = Duration.ofMillis(500);
     private static final int MAX_PERMISSIONS = 10_000;
 
-    /** A range request of a local client. Exactly one of the last three methods is called. */
-    interface Read {
-        RangeRequest request();
-
-        Caller caller();
-
-        /** Whether the caller prefers an error to an answer while the cluster is away. */
-        boolean refusesStale();
-
-        void answer(RangeResponse response);
-
-        void fail(Status status, Metadata trailers);
-
-        /** Passes the request to the cluster. */
-        void forward();
-    }
-
     /**
      * What the cluster has said about a caller and a view.
      *
@@ -76,11 +58,7 @@ final class PrefixViewReader {
     private long localReads;
     private long staleReads;
 
-    /**
-     * Creates the views. They are empty until {@link #start}.
-     *
-     * @param maxBytes of the keys of one prefix
-     */
+    /** The views are empty until {@link #start}, and each may take {@code maxBytes}. */
     PrefixViewReader(Upstream upstream, ReadProbes probes, List<Bytes> prefixes, long maxBytes) {
         this.upstream = upstream;
         this.probes = probes;
@@ -146,7 +124,7 @@ final class PrefixViewReader {
         authChanges++;
     }
 
-    void read(Read read) {
+    void read(RangeRead read) {
         PrefixView view = findView(keysOf(read));
         if (view == null || !SortedKeyValues.canAnswer(read.request())) {
             read.forward();
@@ -170,7 +148,7 @@ final class PrefixViewReader {
         }
     }
 
-    private static KeyRange keysOf(Read read) {
+    private static KeyRange keysOf(RangeRead read) {
         return KeyRange.from(read.request().getKey(), read.request().getRangeEnd());
     }
 
@@ -183,7 +161,7 @@ final class PrefixViewReader {
         return null;
     }
 
-    private void readLinearizable(Read read, PrefixView view, Probe permission) {
+    private void readLinearizable(RangeRead read, PrefixView view, Probe permission) {
         if (!view.isLive()) {
             read.forward();
             return;
@@ -208,11 +186,11 @@ final class PrefixViewReader {
     }
 
     /** Whether a permission at this revision covers the values. Later ones may have been written after a revocation. */
-    private static boolean isCovered(Read read, PrefixView view, long revision) {
+    private static boolean isCovered(RangeRead read, PrefixView view, long revision) {
         return view.header().getRevision() <= revision || !view.hasWriteAfter(keysOf(read), revision);
     }
 
-    private void checkAndRead(Read read, PrefixView view, Probe probe) {
+    private void checkAndRead(RangeRead read, PrefixView view, Probe probe) {
         checkThen(read, view, probe, revision -> answerWhenCurrent(read, view, probe));
     }
 
@@ -221,7 +199,7 @@ final class PrefixViewReader {
      *
      * @param onGranted gets the revision of the check
      */
-    private void checkThen(Read read, PrefixView view, Probe probe, LongConsumer onGranted) {
+    private void checkThen(RangeRead read, PrefixView view, Probe probe, LongConsumer onGranted) {
         Runnable giveUp = () -> {
             suspectOutage(read.caller());
             answerStale(read, view, probe);
@@ -254,7 +232,7 @@ final class PrefixViewReader {
         });
     }
 
-    private void answerWhenCurrent(Read read, PrefixView view, Probe probe) {
+    private void answerWhenCurrent(RangeRead read, PrefixView view, Probe probe) {
         long revision = upstream.newestRevision();
         view.awaitRevision(revision, () -> {
             if (view.hasReached(revision)) {
@@ -267,7 +245,7 @@ final class PrefixViewReader {
         });
     }
 
-    private void answerIfCovered(Read read, PrefixView view, Probe probe) {
+    private void answerIfCovered(RangeRead read, PrefixView view, Probe probe) {
         Permission known = permissions.getIfPresent(probe);
         // Read before another check, so that one is enough even if the keys change all the time.
         Optional<RangeResponse> response = view.read(read.request());
@@ -279,7 +257,7 @@ final class PrefixViewReader {
         }
     }
 
-    private void answerStale(Read read, PrefixView view, Probe probe) {
+    private void answerStale(RangeRead read, PrefixView view, Probe probe) {
         Permission known = permissions.getIfPresent(probe);
         boolean isAllowed = known != null
                 && known.isGranted()
@@ -295,7 +273,7 @@ final class PrefixViewReader {
         }
     }
 
-    private void answer(Read read, Optional<RangeResponse> response) {
+    private void answer(RangeRead read, Optional<RangeResponse> response) {
         if (response.isPresent()) {
             localReads++;
             upstream.observeRevision(response.get().getHeader().getRevision());
@@ -311,10 +289,9 @@ final class PrefixViewReader {
         long changesBefore = authChanges;
         probes.ask(probe, result -> {
             if (!result.isUnavailable()) {
+                long revision = result.header().getRevision();
                 permissions.put(
-                        permission,
-                        new Permission(
-                                result.status().isOk(), result.header().getRevision(), askedNanos, changesBefore));
+                        permission, new Permission(result.status().isOk(), revision, askedNanos, changesBefore));
             }
             callback.accept(result);
         });

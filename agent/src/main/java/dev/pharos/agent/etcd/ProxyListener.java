@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** A port for gRPC that also serves pages for monitoring, as that of etcd's proxy does. */
-public final class ProxyListener implements AutoCloseable {
+public final class ProxyListener {
     private static final int BACKLOG = 4096;
 
     /**
@@ -49,14 +49,10 @@ public final class ProxyListener implements AutoCloseable {
      */
     public record Pings(Duration minClientInterval, Duration interval, Duration timeout) {}
 
-    private final Server server;
-
-    private ProxyListener(Server server) {
-        this.server = server;
-    }
+    private ProxyListener() {}
 
     /** Starts to listen. The event loop runs all connections and calls. */
-    static ProxyListener open(
+    static Server open(
             Options options, AgentMemoryPlan memory, EventLoop loop, HandlerRegistry methods, HttpService.Handler pages)
             throws IOException {
         Pings pings = options.pings();
@@ -79,7 +75,7 @@ public final class ProxyListener implements AutoCloseable {
                 .keepAliveTime(nanosOrNever(pings.interval()), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(nanosOrNever(pings.timeout()), TimeUnit.NANOSECONDS);
         try {
-            return new ProxyListener(builder.build().start());
+            return builder.build().start();
         } catch (IOException unusable) {
             throw unusable.getCause() instanceof IOException reason ? reason : unusable;
         }
@@ -87,22 +83,6 @@ public final class ProxyListener implements AutoCloseable {
 
     private static long nanosOrNever(Duration time) {
         return time.isZero() ? Long.MAX_VALUE : time.toNanos();
-    }
-
-    /** Stops listening, and closes each connection when its calls have ended. */
-    void refuseNewCalls() {
-        server.shutdown();
-    }
-
-    /** Waits until all connections are closed, and returns whether they are. */
-    boolean awaitClosed(Duration timeout) throws InterruptedException {
-        return server.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    /** Cancels all calls. */
-    @Override
-    public void close() {
-        server.shutdownNow();
     }
 
     private record Negotiator(

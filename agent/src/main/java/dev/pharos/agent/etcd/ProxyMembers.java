@@ -1,5 +1,6 @@
 package dev.pharos.agent.etcd;
 
+import static dev.pharos.runtime.text.JsonBuilder.object;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.gson.JsonElement;
@@ -15,6 +16,7 @@ import dev.pharos.recipes.session.SessionListener;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,20 +67,15 @@ public final class ProxyMembers implements AutoCloseable {
     }
 
     private void register(KeepAliveLease lease) {
-        JsonObject metadata = new JsonObject();
-        metadata.addProperty("name", options.name());
-        JsonObject entry = new JsonObject();
-        entry.addProperty("Op", 0);
-        entry.addProperty("Addr", options.url());
-        entry.addProperty("Metadata", metadata.toString());
-        Put put =
-                Put.of(options.prefix() + "/" + options.url(), entry.toString()).withLease(lease.id());
+        String metadata = object("name", options.name()).toString();
+        String entry = object("Op", 0)
+                .with("Addr", options.url())
+                .with("Metadata", metadata)
+                .toString();
+        Put put = Put.of(options.prefix() + "/" + options.url(), entry).withLease(lease.id());
         detach(client.kv().async().put(put).whenComplete((done, failure) -> {
             if (failure != null && !lease.lost().isDone()) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "can''t register this proxy, still trying: {0}",
-                        failure.getMessage());
+                LOG.log(Level.WARNING, "can''t register this proxy, still trying: {0}", failure.getMessage());
                 CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS)
                         .execute(() -> register(lease));
             }

@@ -154,11 +154,8 @@ public final class ProxyTls {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             Throwable reason = cause.getCause() == null ? cause : cause.getCause();
-            reject(
-                    ctx,
-                    reason instanceof NotSslRecordException
-                            ? "it doesn't use TLS; give it https://"
-                            : reason.toString());
+            boolean isPlaintext = reason instanceof NotSslRecordException;
+            reject(ctx, isPlaintext ? "it doesn't use TLS; give it https://" : reason.toString());
         }
 
         private void reject(ChannelHandlerContext ctx, String reason) {

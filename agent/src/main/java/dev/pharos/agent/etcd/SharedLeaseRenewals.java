@@ -46,10 +46,8 @@ final class SharedLeaseRenewals {
         this.upstream = upstream;
     }
 
-    LocalCall startCall(ServerCall<byte[], byte[]> call, Metadata headers) {
-        LocalStream stream = new LocalStream(call, headers);
-        stream.start();
-        return stream;
+    LocalCall newCall(ServerCall<byte[], byte[]> call, Metadata headers) {
+        return new LocalStream(call, headers);
     }
 
     /** Returns the number of streams to the cluster. */
@@ -79,10 +77,6 @@ final class SharedLeaseRenewals {
                 shared = next;
                 next.clients.add(this);
             }
-        }
-
-        void start() {
-            readRequest();
         }
 
         @Override

@@ -3,8 +3,6 @@ package dev.pharos.agent.etcd;
 import dev.pharos.agent.etcd.WatchFeed.Topic;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.wire.value.KeyRange;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +20,6 @@ final class SharedWatches {
     private static final long MAX_FEED_HISTORY_BYTES = 4 << 20;
 
     private final Upstream upstream;
-    private final ReadProbes probes;
     private final List<KeyRange> followed;
     private final int maxSharedFeeds;
 
@@ -33,23 +30,12 @@ final class SharedWatches {
     private final Set<WatchFeed> privateFeeds = new HashSet<>();
     private int watchCount;
 
-    /**
-     * Creates the service.
-     *
-     * @param followed ranges within which watches of different keys also share a feed
-     */
-    SharedWatches(Upstream upstream, ReadProbes probes, List<KeyRange> followed, int maxSharedFeeds) {
+    /** @param followed ranges within which watches of different keys also share a feed */
+    SharedWatches(Upstream upstream, List<KeyRange> followed, int maxSharedFeeds) {
         this.maxSharedFeeds = maxSharedFeeds;
         this.upstream = upstream;
-        this.probes = probes;
-        this.followed = List.copyOf(followed);
-    }
 
-    /** Begins to serve a call of {@code Watch.Watch}. */
-    LocalCall startCall(ServerCall<byte[], byte[]> call, Metadata headers) {
-        LocalWatchStream stream = new LocalWatchStream(call, headers, this, upstream, probes);
-        stream.start();
-        return stream;
+        this.followed = List.copyOf(followed);
     }
 
     /** Returns the number of watches on the cluster. */

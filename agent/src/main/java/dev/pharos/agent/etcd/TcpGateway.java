@@ -61,7 +61,6 @@ public final class TcpGateway implements AutoCloseable {
      * @param retryDelay for how long a member that failed is only tried after all others
      */
     public TcpGateway(InetSocketAddress address, List<SrvRecord> members, Duration retryDelay) throws IOException {
-
         this.retryDelay = retryDelay;
         ServerBootstrap server = new ServerBootstrap()
                 .group(loop)
@@ -74,15 +73,11 @@ public final class TcpGateway implements AutoCloseable {
                         connect(client, new ArrayList<>(members));
                     }
                 });
-        try {
-            ChannelFuture bound =
-                    server.channel(NioServerSocketChannel.class).bind(address).awaitUninterruptibly();
-            if (!bound.isSuccess()) {
-                throw new IOException(bound.cause().getMessage(), bound.cause());
-            }
-        } catch (IOException unusable) {
+        ChannelFuture bound =
+                server.channel(NioServerSocketChannel.class).bind(address).awaitUninterruptibly();
+        if (!bound.isSuccess()) {
             close();
-            throw unusable;
+            throw new IOException(bound.cause().getMessage(), bound.cause());
         }
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It reads at the pace of its fastest subscriber. A slower one whose events have been dropped continues on another
  * feed. A feed is never resumed: when it ends, each subscriber continues from its own position. It closes
- * when its last subscriber leaves.
+ * when its last subscriber leaves. Each call to a subscriber may unsubscribe any of them.
  */
 final class WatchFeed {
     /** The feed stops reading when no subscriber has taken this much. */
@@ -42,38 +42,11 @@ final class WatchFeed {
         }
     }
 
-    /** A reader of the feed. Each method may unsubscribe any subscriber. */
-    interface Subscriber {
-        /** Returns the first revision that it still needs. */
-        long nextRevision();
-
-        /** Opens an account of its client, for events that no subscriber has taken. */
-        Account openAccount();
-
-        /** That account has no room for them. */
-        void onOverdrawn();
-
-        /** The cluster has created the watch. */
-        void onConnected(ResponseHeader header);
-
-        /** There are new events, or a new {@link #reportedRevision}. */
-        void onAdvanced();
-
-        /** The cluster has sent its periodic progress notification. */
-        void onIdle();
-
-        /** The cluster has refused or cancelled the watch, which ends the feed. */
-        void onCanceled(WatchResponse response);
-
-        /** The feed has ended for another reason. */
-        void onFailed(Status status, Metadata trailers, boolean wasConnected);
-    }
-
     private final SharedWatches owner;
     private final Upstream upstream;
     private final Topic topic;
     private final UpstreamWatchStream stream;
-    private final Set<Subscriber> subscribers = new LinkedHashSet<>();
+    private final Set<LocalWatch> subscribers = new LinkedHashSet<>();
     private final NavigableMap<Long, List<Event>> history = new TreeMap<>();
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
     private long firstRevision;
@@ -153,11 +126,11 @@ final class WatchFeed {
         return history.tailMap(startRevision, true).values();
     }
 
-    void subscribe(Subscriber subscriber) {
+    void subscribe(LocalWatch subscriber) {
         subscribers.add(subscriber);
     }
 
-    void unsubscribe(Subscriber subscriber) {
+    void unsubscribe(LocalWatch subscriber) {
         if (subscribers.remove(subscriber) && subscribers.isEmpty()) {
             close();
         }
@@ -192,12 +165,12 @@ final class WatchFeed {
     }
 
     /** Returns the subscribers, those that are furthest behind first, so that their next feed serves all. */
-    private List<Subscriber> close() {
+    private List<LocalWatch> close() {
         releaseUndelivered();
         stream.remove(this);
         owner.remove(this);
-        List<Subscriber> former = new ArrayList<>(subscribers);
-        former.sort(Comparator.comparingLong(Subscriber::nextRevision));
+        List<LocalWatch> former = new ArrayList<>(subscribers);
+        former.sort(Comparator.comparingLong(LocalWatch::nextRevision));
         subscribers.clear();
         return former;
     }
@@ -217,7 +190,7 @@ final class WatchFeed {
             isAnnouncing = true;
             upstream.loop().execute(() -> {
                 isAnnouncing = false;
-                List.copyOf(subscribers).forEach(Subscriber::onAdvanced);
+                List.copyOf(subscribers).forEach(LocalWatch::onAdvanced);
             });
         }
     }
@@ -241,13 +214,13 @@ final class WatchFeed {
             chargeUndelivered();
         } else {
             revision = Math.max(revision, header.getRevision());
-            List.copyOf(subscribers).forEach(Subscriber::onIdle);
+            List.copyOf(subscribers).forEach(LocalWatch::onIdle);
         }
     }
 
     private void chargeUndelivered() {
         releaseUndelivered();
-        Subscriber payer = subscribers.iterator().next();
+        LocalWatch payer = subscribers.iterator().next();
         undelivered = payer.openAccount();
         undelivered.charge(undeliveredBytes + (isPaused() ? WINDOW_BYTES : 0));
         if (undelivered.isOverdrawn()) {

@@ -100,10 +100,10 @@ public final class AgentMemoryPlan implements AutoCloseable {
     /**
      * Returns the budget for the copy of the registry.
      *
-     * @param hasFronts whether Consul's or Eureka's API keeps each instance in its own form, too
+     * @param hasCompatibilityApi whether Consul's or Eureka's API keeps each instance in its own form, too
      */
-    public CatalogBudget registry(boolean hasFronts) {
-        int forms = hasFronts ? 2 : 1;
+    public CatalogBudget registry(boolean hasCompatibilityApi) {
+        int forms = hasCompatibilityApi ? 2 : 1;
         CatalogBudget records = CatalogBudget.ofTotal(REGISTRY_BYTES / forms);
         budget.measure("registry", REGISTRY_BYTES, () -> forms * records.usedBytes());
         return records;

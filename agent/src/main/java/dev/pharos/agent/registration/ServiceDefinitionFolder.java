@@ -3,6 +3,7 @@ package dev.pharos.agent.registration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.health.FlapDampingOptions;
 import dev.pharos.discovery.health.HealthMonitor;
@@ -14,6 +15,7 @@ import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.ServiceInstance;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -53,14 +55,21 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
     private final FailingInstances failing;
     private final Executor background;
 
-    /** By the names of their files. Guarded by {@code this}, like the fields below. */
+    /** By the names of their files. */
+    @GuardedBy("this")
     private final Map<String, Definition> definitions = new TreeMap<>();
 
     /** The programs that no file has any more, during a scan; by the names of their instances. */
+    @GuardedBy("this")
     private final Map<String, RegisteredProgram> released = new HashMap<>();
 
+    @GuardedBy("this")
     private Set<String> ignored = Set.of();
+
+    @GuardedBy("this")
     private String lastFailure = "";
+
+    @GuardedBy("this")
     private boolean isClosed;
 
     /** @param error why the text isn't in use; empty if it is */
@@ -83,11 +92,7 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
         }
     }
 
-    /**
-     * Creates the folder's owner; {@link #scan} reads it.
-     *
-     * @param background deregisters instances, which blocks
-     */
+    /** @param background deregisters instances, which blocks */
     public ServiceDefinitionFolder(
             Path folder,
             ServiceDefinition.Defaults defaults,
@@ -101,7 +106,7 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
         this.background = background;
     }
 
-    /** Reads the files, and registers, changes and deregisters what differs.  */
+    /** Reads the files, and registers, changes and deregisters what differs. */
     public synchronized void scan() {
         if (isClosed) {
             return;
@@ -112,11 +117,13 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
             for (String gone : definitions.keySet().stream()
                     .filter(name -> !files.containsKey(name))
                     .toList()) {
-                requireNonNull(definitions.remove(gone)).program().ifPresent(this::release);
+                release(requireNonNull(definitions.remove(gone)).program());
             }
-            files.forEach(this::read);
+            for (Map.Entry<String, Path> file : files.entrySet()) {
+                read(file.getKey(), file.getValue());
+            }
             released.forEach((name, program) -> {
-                LOG.log(System.Logger.Level.INFO, "deregistering {0}", name);
+                LOG.log(Level.INFO, "deregistering {0}", name);
                 program.deregister(background);
             });
             released.clear();
@@ -124,15 +131,12 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
         } catch (IOException | RuntimeException unreadable) {
             if (!lastFailure.equals(unreadable.toString())) {
                 lastFailure = unreadable.toString();
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "can''t read {0}, so its services stay as they are: {1}",
-                        folder,
-                        lastFailure);
+                LOG.log(Level.WARNING, "can''t read {0}, so its services stay as they are: {1}", folder, lastFailure);
             }
         }
     }
 
+    @GuardedBy("this")
     private SortedMap<String, Path> files() throws IOException {
         SortedMap<String, Path> files = new TreeMap<>();
         try (Stream<Path> all = Files.list(folder)) {
@@ -146,22 +150,25 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
         Set<String> others = files.keySet().stream()
                 .filter(FILE_NAME.asMatchPredicate().negate())
                 .collect(Collectors.toSet());
-        others.stream()
-                .filter(name -> !name.startsWith(".") && !ignored.contains(name))
-                .forEach(name -> LOG.log(
-                        System.Logger.Level.WARNING,
-                        "{0} is ignored, because it isn''t .yaml, .yml or .json",
-                        folder.resolve(name)));
+        for (String name : others) {
+            if (!name.startsWith(".") && !ignored.contains(name)) {
+                LOG.log(Level.WARNING, "{0} is ignored, because it isn''t .yaml, .yml or .json", folder.resolve(name));
+            }
+        }
         ignored = others;
         files.keySet().removeAll(others);
         return files;
     }
 
-    private void release(RegisteredProgram program) {
-        released.put(program.instanceName(), program);
+    @GuardedBy("this")
+    private void release(Optional<RegisteredProgram> program) {
+        if (program.isPresent()) {
+            released.put(program.get().instanceName(), program.get());
+        }
     }
 
     /** An instance keeps its registration through changes of its definition, so that consumers see no gap. */
+    @GuardedBy("this")
     private RegisteredProgram apply(String fileName, ServiceDefinition next, Optional<RegisteredProgram> before) {
         String instance = next.instanceName();
         definitions.forEach((other, definition) -> {
@@ -171,13 +178,14 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
                         other + " defines " + instance + " already; give one of them another id");
             }
         });
-        before.ifPresent(this::release);
+        release(before);
         RegisteredProgram program = Objects.requireNonNullElseGet(
                 released.remove(instance), () -> new RegisteredProgram(next, discovery, failing));
         program.apply(next);
         return program;
     }
 
+    @GuardedBy("this")
     private void read(String name, Path file) {
         Definition before = definitions.getOrDefault(name, new Definition("", "", Optional.empty()));
         String text = "";
@@ -192,7 +200,7 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
                     || before.program().isEmpty()) {
                 ServiceDefinition next = ServiceDefinition.parse(text, labelOf(name), defaults);
                 definitions.put(name, new Definition(text, "", Optional.of(apply(name, next, before.program()))));
-                LOG.log(System.Logger.Level.INFO, "registering {0}", file);
+                LOG.log(Level.INFO, "registering {0}", file);
             }
         } catch (IOException | IllegalArgumentException invalid) {
             String error = invalid instanceof IOException ? invalid.toString() : String.valueOf(invalid.getMessage());
@@ -200,7 +208,7 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
             if (!error.equals(before.error())) {
                 String outcome =
                         before.program().isPresent() ? "its last valid form stays in use" : "it isn't registered";
-                LOG.log(System.Logger.Level.WARNING, "{0} is invalid, so {1}: {2}", file, outcome, error);
+                LOG.log(Level.WARNING, "{0} is invalid, so {1}: {2}", file, outcome, error);
             }
         }
     }
@@ -235,20 +243,24 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
      * definition takes a healthy program out of service.
      */
     private static final class RegisteredProgram {
-        private static final System.Logger LOG = System.getLogger(RegisteredProgram.class.getName());
 
         private final DiscoveryClient discovery;
         private final FailingInstances failing;
 
-        /** Guarded by {@code this}, like the fields below. */
+        @GuardedBy("this")
         private ServiceDefinition definition;
 
+        @GuardedBy("this")
         private Optional<HealthMonitor> monitor = Optional.empty();
+
+        @GuardedBy("this")
         private @Nullable Registration registration;
 
         /** Increases whenever the checks are stopped, so that their late results are ignored. */
+        @GuardedBy("this")
         private int generation;
 
+        @GuardedBy("this")
         private boolean areChecksTrusted;
 
         RegisteredProgram(ServiceDefinition definition, DiscoveryClient discovery, FailingInstances failing) {
@@ -302,7 +314,7 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
                     ? request.attributes()
                     : request.attributes().with(InstanceAttributes.HEALTH, reason);
             if (registration == null || registration.instance().status() != status) {
-                LOG.log(System.Logger.Level.INFO, "{0} is {1}", definition.instanceName(), status.text());
+                LOG.log(Level.INFO, "{0} is {1}", definition.instanceName(), status.text());
             }
             if (registration == null) {
                 registration = discovery.register(request.withStatus(status).withAttributes(attributes));
@@ -312,6 +324,7 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
             failing.set(registration.instance(), reason);
         }
 
+        @GuardedBy("this")
         private void update(Registration current, InstanceStatus status, InstanceAttributes attributes) {
             RegistrationRequest request = definition.request();
             ServiceInstance next = current.instance()
@@ -324,11 +337,11 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
             }
         }
 
-        synchronized ServiceDefinitionFolder.Status status(String label, String error) {
+        synchronized Status status(String label, String error) {
             Registration current = registration;
             return current == null
-                    ? new ServiceDefinitionFolder.Status(label, Optional.empty(), "checking", error)
-                    : ServiceDefinitionFolder.Status.of(label, current, error);
+                    ? new Status(label, Optional.empty(), "checking", error)
+                    : Status.of(label, current, error);
         }
 
         /** Stops the checks. The instance stays registered until its lease expires. */

@@ -2,7 +2,7 @@
  * Registration for programs that can't register themselves: {@link ServiceDefinitionFolder} keeps the services of a
  * folder's files checked and registered.
  *
- * <p>Threads: any; each class is guarded by its monitor. Checks run on the client's callback threads.
+ * <p>Threads: any. Checks run on the client's callback threads.
  */
 @NullMarked
 package dev.pharos.agent.registration;

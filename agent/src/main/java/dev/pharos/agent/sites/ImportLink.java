@@ -24,7 +24,15 @@ import org.jspecify.annotations.Nullable;
  * revision. An agent that has lost the election writes nothing. Nothing here waits for the source: the link starts,
  * reports why it fails, and keeps trying.
  *
- * <p>Thread-safe.
+ * <p>While this agent leads, one thread owns the copy and runs one {@link LinkSession} after the other. The
+ * {@link Checkpoint} is stored with the copy, so the next leader continues where this one has stopped:
+ *
+ * <pre>
+ *   checkpoint is in the source's history --&gt; follow the changes --failure or reconnect--&gt; next session
+ *   otherwise --&gt; compare the states ----------^
+ * </pre>
+ *
+ * <p>The public methods are thread-safe.
  */
 public final class ImportLink implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ImportLink.class.getName());
@@ -133,7 +141,7 @@ public final class ImportLink implements AutoCloseable {
             boolean resumes = mayResume && knowsSkipped && !reporter.isDropped();
             SiteCopy loaded = loadCopy(leadership);
             copy = loaded;
-            new LinkSession(source, loaded, keys, reporter, options).run(resumes);
+            new LinkSession(source, loaded, keys, reporter).run(resumes);
             return Optional.empty();
         } catch (RuntimeException failure) {
             return Optional.of(failure);

@@ -139,15 +139,14 @@ final class KeySelector {
             }
             skipped.remove(event.key());
             String group = options.groupOf(event.key());
-            Optional<Bytes> before = copy.get(event.key());
+
             Bytes value = event.keyValue().value();
-            long more = SiteCopy.sizeOf(event.key(), value)
-                    - before.map(old -> SiteCopy.sizeOf(event.key(), old)).orElse(0L);
+            long more = SiteCopy.sizeOf(event.key(), value) - copy.sizeAt(event.key());
             if (event.isPut()
                     && admits(event.keyValue(), copy.bytesOf(group) + growth.getOrDefault(group, 0L) + more)) {
                 growth.merge(group, more, Long::sum);
                 changes.add(new Change(event.key(), Optional.of(value)));
-            } else if (before.isPresent()) {
+            } else if (copy.get(event.key()).isPresent()) {
                 changes.add(new Change(event.key(), Optional.empty()));
             }
         }

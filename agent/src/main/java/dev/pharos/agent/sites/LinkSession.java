@@ -49,12 +49,12 @@ final class LinkSession {
     /** Whether the feed has left out a huge revision of the known history, which may have deleted all keys. */
     private boolean hasSkippedRevision;
 
-    LinkSession(LinkSource source, SiteCopy copy, KeySelector selector, LinkReporter reporter, LinkOptions options) {
+    LinkSession(LinkSource source, SiteCopy copy, KeySelector selector, LinkReporter reporter) {
         this.source = source;
         this.copy = copy;
         this.selector = selector;
         this.reporter = reporter;
-        this.options = options;
+        this.options = source.options();
     }
 
     /**

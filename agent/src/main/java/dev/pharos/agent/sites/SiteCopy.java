@@ -137,6 +137,11 @@ final class SiteCopy {
         return Optional.ofNullable(values.get(key));
     }
 
+    /** Returns the size of a pair of the copy; 0 if there is none. */
+    long sizeAt(Bytes key) {
+        return get(key).map(value -> sizeOf(key, value)).orElse(0L);
+    }
+
     long bytesOf(String group) {
         return groupBytes.getOrDefault(group, 0L);
     }
@@ -227,16 +232,9 @@ final class SiteCopy {
 
     private void requireRoom(List<Change> changes, long written) {
         Map<Bytes, Long> growth = new HashMap<>();
-        changes.forEach(change -> growth.put(
-                change.key(),
-                change.bytes()
-                        - get(change.key())
-                                .map(old -> sizeOf(change.key(), old))
-                                .orElse(0L)));
-        requireSize(
-                options,
-                bytes.get()
-                        + growth.values().stream().mapToLong(Long::longValue).sum());
+        changes.forEach(change -> growth.put(change.key(), change.bytes() - sizeAt(change.key())));
+        long totalGrowth = growth.values().stream().mapToLong(Long::longValue).sum();
+        requireSize(options, bytes.get() + totalGrowth);
         boolean onlyRemoves =
                 changes.stream().filter(change -> change.value().isEmpty()).count() == growth.size();
         if (!onlyRemoves && (written > allowance || System.nanoTime() - allowanceEndNanos > 0)) {

@@ -4,7 +4,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.haproxy.render.TemplateRenderer;
-import dev.pharos.haproxy.sync.SyncTarget;
+import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.sync.Synchronizer.SyncPipeline;
 import dev.pharos.runtime.process.DynamicOptions;
 import java.time.Duration;
@@ -46,24 +46,6 @@ final class CommonOptions {
                 program.stats != null
                         ? program.stats
                         : files.socket("haproxy-stats.sock").toString());
-    }
-
-    SyncTarget target() {
-        return program.target(master());
-    }
-
-    /**
-     * Returns the program to update. With {@code --exec} this is a HAProxy that runs as a child process and isn't
-     * started yet.
-     *
-     * @param whenEnded is called on another thread when the child process has ended
-     */
-    SyncTarget target(Runnable whenEnded) {
-        return program.target(master(), files.first(), files.socket("haproxy-exec.pid"), whenEnded);
-    }
-
-    private String master() {
-        return files.socket("haproxy-master.sock").toString();
     }
 
     SyncPipeline delivery(SyncTarget target) {

@@ -1,5 +1,6 @@
 package dev.pharos.haproxy.command;
 
+import com.google.common.collect.ObjectArrays;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.DiscoveryKeys;
@@ -15,9 +16,9 @@ import dev.pharos.haproxy.files.StateFolder;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.registry.RegistrySource;
+import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.status.StatusReport;
 import dev.pharos.haproxy.sync.SyncStatus;
-import dev.pharos.haproxy.sync.SyncTarget;
 import dev.pharos.haproxy.sync.Synchronizer;
 import dev.pharos.haproxy.sync.Synchronizer.RoundResult;
 import dev.pharos.runtime.process.BuildInfo;
@@ -99,34 +100,38 @@ public final class HaproxyTemplateCommands {
     private static String[] withCommand(String[] arguments, CommandLine line) {
         boolean isNamed = arguments.length > 0
                 && (line.getSubcommands().containsKey(arguments[0]) || arguments[0].matches("-h|--help|--version"));
-        if (isNamed) {
-            return arguments;
+        return isNamed ? arguments : ObjectArrays.concat("run", arguments);
+    }
+
+    /** What all commands have in common. */
+    abstract static class Subcommand implements Callable<Integer> {
+        @Mixin
+        CommonOptions options = new CommonOptions();
+
+        @Spec
+        CommandSpec spec = CommandSpec.create();
+
+        /** Returns the exit code. */
+        abstract int run(PrintWriter out) throws Exception;
+
+        @Override
+        public final Integer call() throws Exception {
+            return run(spec.commandLine().getOut());
         }
-        String[] whole = new String[arguments.length + 1];
-        whole[0] = "run";
-        System.arraycopy(arguments, 0, whole, 1, arguments.length);
-        return whole;
     }
 
     @Command(
             name = "check",
             description = "Makes the files of what the registry says now, has them judged and throws them away.")
-    private static final class CheckCommand implements Callable<Integer> {
-        @Mixin
-        private CommonOptions options = new CommonOptions();
-
-        @Spec
-        private CommandSpec spec = CommandSpec.create();
-
+    private static final class CheckCommand extends Subcommand {
         @Override
-        public Integer call() throws Exception {
-            PrintWriter out = spec.commandLine().getOut();
-            try (RenderPreview preview = RenderPreview.open(options)) {
-                CommandResult commandResult =
-                        preview.look(options.timeout).renderResult().judge(options.program.validator());
-                commandResult.words().lines().forEach(out::println);
-                out.println(commandResult.isAccepted() ? "accepted" : "refused");
-                return commandResult.isAccepted() ? 0 : 1;
+        int run(PrintWriter out) throws Exception {
+            try (RenderPreview preview = new RenderPreview(options)) {
+                CommandResult result =
+                        preview.render(options.timeout).renderResult().judge(options.program.validator());
+                result.words().lines().forEach(out::println);
+                out.println(result.isAccepted() ? "accepted" : "refused");
+                return result.isAccepted() ? 0 : 1;
             }
         }
     }
@@ -136,29 +141,22 @@ public final class HaproxyTemplateCommands {
      * files once without each key, and the lines that are missing then come from that key.
      */
     @Command(name = "explain", description = "Tells which keys of a service, of which revisions, made which lines.")
-    private static final class ExplainCommand implements Callable<Integer> {
-        @Mixin
-        private CommonOptions options = new CommonOptions();
-
+    private static final class ExplainCommand extends Subcommand {
         @Parameters(paramLabel = "SERVICE")
         private String service = "";
 
-        @Spec
-        private CommandSpec spec = CommandSpec.create();
-
         @Override
-        public Integer call() throws Exception {
-            PrintWriter out = spec.commandLine().getOut();
-            try (RenderPreview preview = RenderPreview.open(options)) {
-                Preview sight = preview.look(options.timeout);
-                RegistrySnapshot snapshot = sight.snapshot();
+        int run(PrintWriter out) throws Exception {
+            try (RenderPreview preview = new RenderPreview(options)) {
+                Preview rendered = preview.render(options.timeout);
+                RegistrySnapshot snapshot = rendered.snapshot();
                 ServiceSnapshot serviceSnapshot = snapshot.members(service);
                 if (serviceSnapshot.isEmpty()) {
                     out.println("the registry has no service " + service + "; 'pharos services list' shows all");
                     return 1;
                 }
                 out.println(service + ": " + serviceSnapshot);
-                conflict(sight).ifPresent(reason -> out.println("conflict: " + reason));
+                conflict(rendered).ifPresent(reason -> out.println("conflict: " + reason));
                 DiscoveryKeys keys = new DiscoveryKeys(options.registry.folder);
                 for (KeyValue pair :
                         preview.registry().catalog().rawSnapshot().withPrefix(keys.servicePrefix(service))) {
@@ -169,10 +167,10 @@ public final class HaproxyTemplateCommands {
                                     ? serviceSnapshot.with(ServiceSettings.EMPTY)
                                     : serviceSnapshot.without(key.id()))
                             .orElse(serviceSnapshot);
-                    missing(preview, sight, snapshot.with(service, without)).forEach(out::println);
+                    missing(preview, rendered, snapshot.with(service, without)).forEach(out::println);
                 }
                 out.println("without the service as a whole, these would not be there:");
-                missing(preview, sight, snapshot.without(service)).forEach(out::println);
+                missing(preview, rendered, snapshot.without(service)).forEach(out::println);
                 return 0;
             }
         }
@@ -181,17 +179,16 @@ public final class HaproxyTemplateCommands {
          * Returns the conflict of the service. Conflicts between services are found here. Only the program that runs
          * HAProxy knows whether another program uses a port, so its report is read as well.
          */
-        private Optional<String> conflict(Preview sight) throws IOException {
-            Optional<String> seen =
-                    Optional.ofNullable(sight.renderResult().refused().get(service));
-            return seen.isPresent()
-                    ? seen
+        private Optional<String> conflict(Preview rendered) throws IOException {
+            String found = rendered.renderResult().refused().get(service);
+            return found != null
+                    ? Optional.of(found)
                     : StatusReport.conflict(
                             AtomicFileWriter.read(options.files.state().status()), service);
         }
 
-        private static List<String> missing(RenderPreview preview, Preview sight, RegistrySnapshot without) {
-            List<TextFile> whole = sight.renderResult().files();
+        private static List<String> missing(RenderPreview preview, Preview rendered, RegistrySnapshot without) {
+            List<TextFile> whole = rendered.renderResult().files();
             List<TextFile> less = preview.renderer().render(without).files();
             List<String> lines = new ArrayList<>();
             for (int i = 0; i < whole.size(); i++) {
@@ -204,16 +201,9 @@ public final class HaproxyTemplateCommands {
     }
 
     @Command(name = "generations", description = "Lists what was in force, and what was refused, the newest first.")
-    private static final class GenerationsCommand implements Callable<Integer> {
-        @Mixin
-        private CommonOptions options = new CommonOptions();
-
-        @Spec
-        private CommandSpec spec = CommandSpec.create();
-
+    private static final class GenerationsCommand extends Subcommand {
         @Override
-        public Integer call() throws Exception {
-            PrintWriter out = spec.commandLine().getOut();
+        int run(PrintWriter out) throws Exception {
             StateFolder state = options.files.usedState();
             state.generationStore().all().forEach(one -> out.println(line(one)));
             if (!state.rejected().all().isEmpty()) {
@@ -233,19 +223,12 @@ public final class HaproxyTemplateCommands {
             name = "rollback",
             description =
                     "Puts an earlier generation back in force. It stays, whatever the registry says, until 'resume'.")
-    private static final class RollbackCommand implements Callable<Integer> {
-        @Mixin
-        private CommonOptions options = new CommonOptions();
-
+    private static final class RollbackCommand extends Subcommand {
         @Parameters(paramLabel = "GENERATION", arity = "0..1", description = "the one before the newest, if not given")
         private @Nullable Long number;
 
-        @Spec
-        private CommandSpec spec = CommandSpec.create();
-
         @Override
-        public Integer call() throws Exception {
-            PrintWriter out = spec.commandLine().getOut();
+        int run(PrintWriter out) throws Exception {
             StateFolder state = options.files.state();
             Optional<Generation> wanted = find(state.generationStore());
             if (wanted.isEmpty()) {
@@ -255,7 +238,7 @@ public final class HaproxyTemplateCommands {
             long generation = wanted.get().number();
             state.pin(generation);
             SyncStatus status = new SyncStatus();
-            try (SyncTarget target = options.target()) {
+            try (SyncTarget target = options.program.target(options.files)) {
                 RoundResult result =
                         new Synchronizer(RegistrySource.none(), options.delivery(target), state, status).round();
                 status.state().trouble().ifPresent(problem -> out.println(problem.text()));
@@ -273,31 +256,21 @@ public final class HaproxyTemplateCommands {
     }
 
     @Command(name = "resume", description = "Ends a rollback: the registry counts again.")
-    private static final class ResumeCommand implements Callable<Integer> {
-        @Mixin
-        private CommonOptions options = new CommonOptions();
-
+    private static final class ResumeCommand extends Subcommand {
         @Override
-        public Integer call() throws Exception {
+        int run(PrintWriter out) throws Exception {
             options.files.usedState().unpin();
             return 0;
         }
     }
 
     @Command(name = "status", description = "Tells how it goes; ends with 1 if something is wrong.")
-    private static final class StatusCommand implements Callable<Integer> {
+    private static final class StatusCommand extends Subcommand {
         /** An older report means that the program isn't running: it writes one at least every 30 seconds. */
         private static final Duration FRESH = Duration.ofMinutes(2);
 
-        @Mixin
-        private CommonOptions options = new CommonOptions();
-
-        @Spec
-        private CommandSpec spec = CommandSpec.create();
-
         @Override
-        public Integer call() throws Exception {
-            PrintWriter out = spec.commandLine().getOut();
+        int run(PrintWriter out) throws Exception {
             StateFolder state = options.files.state();
             Optional<String> report = AtomicFileWriter.read(state.status());
             if (report.isEmpty()) {

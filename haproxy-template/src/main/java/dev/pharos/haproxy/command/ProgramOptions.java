@@ -2,14 +2,13 @@ package dev.pharos.haproxy.command;
 
 import dev.pharos.haproxy.files.ConfigValidator;
 import dev.pharos.haproxy.runtime.Reloader;
+import dev.pharos.haproxy.runtime.RunningHaproxy;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions.ServerUpdates;
+import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.sync.ChildHaproxyTarget;
 import dev.pharos.haproxy.sync.CommandTarget;
-import dev.pharos.haproxy.sync.HaproxyTarget;
 import dev.pharos.haproxy.sync.ReloadRateLimiter;
-import dev.pharos.haproxy.sync.SyncTarget;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -89,43 +88,37 @@ final class ProgramOptions {
         return new ReloadRateLimiter(BURST, reloadEvery, reloadGap, System.nanoTime());
     }
 
-    /**
-     * Returns the program to update. Doesn't connect yet.
-     *
-     * @param defaultMaster the address of the master's socket if {@code --master} isn't set
-     */
-    SyncTarget target(String defaultMaster) {
+    /** Returns the program to update. Doesn't connect yet. */
+    SyncTarget target(FileOptions files) {
         if (reload != null && stats == null) {
             return new CommandTarget(reload);
         }
         RunningHaproxyOptions options = reload != null && stats != null
                 ? RunningHaproxyOptions.stats(stats, Reloader.withCommand(List.of("/bin/sh", "-c", reload)))
-                : RunningHaproxyOptions.master(master != null ? master : defaultMaster);
-        return new HaproxyTarget(withServerOptions(options));
+                : RunningHaproxyOptions.master(masterAddress(files));
+        return RunningHaproxy.open(withServerOptions(options));
+    }
+
+    private String masterAddress(FileOptions files) {
+        return master != null ? master : files.socket("haproxy-master.sock").toString();
     }
 
     private RunningHaproxyOptions withServerOptions(RunningHaproxyOptions options) {
         return options.withDrainTime(drain).withServers(staticServers ? ServerUpdates.STATIC : ServerUpdates.DYNAMIC);
     }
 
-    /**
-     * Returns the program to update. With {@code --exec} this is a HAProxy that runs as a child process and isn't
-     * started yet.
-     *
-     * @param config the configuration file for HAProxy
-     * @param pidFile the file for HAProxy's process id
-     * @param whenEnded is called on another thread when the child process has ended
-     */
-    SyncTarget target(String defaultMaster, Path config, Path pidFile, Runnable whenEnded) {
+    /** The same, but with {@code --exec} a child process. Another thread calls {@code whenEnded} when it has ended. */
+    SyncTarget target(FileOptions files, Runnable whenEnded) {
         if (exec == null) {
-            return target(defaultMaster);
+            return target(files);
         }
         if (reload != null || stats != null) {
             throw new IllegalArgumentException(
                     "--exec reloads by its master; it goes with neither --reload nor --stats");
         }
-        String address = master != null ? master : defaultMaster;
-        ChildHaproxyTarget.Start start = new ChildHaproxyTarget.Start(exec, address, config, pidFile);
+        String address = masterAddress(files);
+        ChildHaproxyTarget.Start start =
+                new ChildHaproxyTarget.Start(exec, address, files.first(), files.socket("haproxy-exec.pid"));
         return new ChildHaproxyTarget(start, withServerOptions(RunningHaproxyOptions.master(address)), whenEnded);
     }
 }

@@ -13,7 +13,6 @@ import picocli.CommandLine.Option;
 
 /** The options for reading the registry, and for the protection against lost instances. */
 final class RegistryOptions {
-
     @Option(
             names = "--services",
             paramLabel = "FOLDER",
@@ -50,8 +49,7 @@ final class RegistryOptions {
         return new RegistrySourceOptions(
                 new DiscoveryKeys(folder),
                 new SelfPreservationOptions(maxLoss, usual.toleratedLosses(), usual.window(), usual.holdTime()),
-                new RetentionOptions(
-                        minimum, belowMinimum, RetentionOptions.defaults().timeout()),
+                new RetentionOptions(minimum, belowMinimum, RetentionOptions.DEFAULT_TIMEOUT),
                 cacheFiles,
                 Optional.ofNullable(clusterPort).map(port -> new RegistryClusterService("cluster", port)));
     }

@@ -9,6 +9,7 @@ import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.sync.Debouncer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
  * on a copy of the cached registry state.
  */
 final class RenderPreview implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(RenderPreview.class.getName());
+
     private final RegistryCacheFiles cacheFiles;
     private final Client client;
     private final Debouncer debouncer = new Debouncer(Duration.ofMillis(50), Duration.ofMillis(500));
@@ -28,16 +31,11 @@ final class RenderPreview implements AutoCloseable {
     /** A snapshot and the files from it. */
     record Preview(RegistrySnapshot snapshot, RenderResult renderResult) {}
 
-    private RenderPreview(RegistryCacheFiles cacheFiles, CommonOptions options) {
-        this.cacheFiles = cacheFiles;
+    RenderPreview(CommonOptions options) throws IOException {
+        this.cacheFiles = options.files.cacheFiles().duplicate(Files.createTempDirectory("haproxy-template"));
         this.client = options.connect();
         this.registry = new LiveRegistrySource(client, options.registry.source(cacheFiles), debouncer::signal);
         this.renderer = options.renderer();
-    }
-
-    static RenderPreview open(CommonOptions options) throws IOException {
-        return new RenderPreview(
-                options.files.cacheFiles().duplicate(Files.createTempDirectory("haproxy-template")), options);
     }
 
     /**
@@ -45,7 +43,7 @@ final class RenderPreview implements AutoCloseable {
      *
      * @throws IllegalStateException if the registry doesn't answer before the timeout
      */
-    Preview look(Duration timeout) throws InterruptedException {
+    Preview render(Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() < end) {
             if (registry.isKnown()) {
@@ -53,16 +51,13 @@ final class RenderPreview implements AutoCloseable {
                 RenderResult renderResult = renderer.render(snapshot);
                 if (renderResult.isComplete()) {
                     if (!registry.catalog().isReady()) {
-                        System.getLogger(RenderPreview.class.getName())
-                                .log(
-                                        System.Logger.Level.WARNING,
-                                        "the registry has not answered, so this is based on the saved copy");
+                        LOG.log(Level.WARNING, "the registry has not answered, so this is based on the saved copy");
                     }
                     return new Preview(snapshot, renderResult);
                 }
                 registry.follow(renderResult.wanted());
             }
-            debouncer.listen(Duration.ofMillis(200));
+            debouncer.await(Duration.ofMillis(200));
         }
         throw new IllegalStateException(registry.unavailableReason()
                 .orElse("not all that the templates read was known within " + timeout.toSeconds()

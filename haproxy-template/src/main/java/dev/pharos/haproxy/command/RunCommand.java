@@ -8,9 +8,9 @@ import dev.pharos.haproxy.files.LineDiff;
 import dev.pharos.haproxy.files.ShellCommand;
 import dev.pharos.haproxy.files.ShellCommand.CommandResult;
 import dev.pharos.haproxy.files.StateFolder;
-import dev.pharos.haproxy.files.StateFolder.ProcessLock;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.LiveRegistrySource;
+import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.status.GenerationPublisher;
 import dev.pharos.haproxy.status.StatusPages;
 import dev.pharos.haproxy.status.StatusReport;
@@ -19,12 +19,12 @@ import dev.pharos.haproxy.sync.SyncLoop;
 import dev.pharos.haproxy.sync.SyncStatus;
 import dev.pharos.haproxy.sync.SyncStatus.LastChange;
 import dev.pharos.haproxy.sync.SyncStatus.Problem;
-import dev.pharos.haproxy.sync.SyncTarget;
 import dev.pharos.haproxy.sync.Synchronizer;
 import dev.pharos.haproxy.sync.Synchronizer.RoundResult;
 import dev.pharos.haproxy.sync.Synchronizer.SyncPipeline;
 import dev.pharos.runtime.http.HttpService;
 import dev.pharos.runtime.process.Systemd;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -35,24 +35,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(name = "run", description = "Follows the registry until it is stopped.")
-final class RunCommand implements Callable<Integer> {
+final class RunCommand extends HaproxyTemplateCommands.Subcommand {
     private static final System.Logger LOG = System.getLogger(RunCommand.class.getName());
-
-    @Mixin
-    private CommonOptions options = new CommonOptions();
 
     @Option(names = "--once", description = "end when the newest state is in force")
     private boolean once;
@@ -93,32 +86,29 @@ final class RunCommand implements Callable<Integer> {
             description = "run this after new generations; it may fail and take its time")
     private String hook = "";
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
-    public Integer call() throws Exception {
-        return dry ? show(spec.commandLine().getOut()) : follow();
+    int run(PrintWriter out) throws Exception {
+        return dry ? show(out) : follow();
     }
 
     private int show(PrintWriter out) throws IOException, InterruptedException {
-        try (RenderPreview preview = RenderPreview.open(options)) {
-            Preview sight = preview.look(options.timeout);
-            List<TextFile> files = sight.renderResult().files();
+        try (RenderPreview preview = new RenderPreview(options)) {
+            Preview rendered = preview.render(options.timeout);
+            List<TextFile> files = rendered.renderResult().files();
             for (TextFile file : files) {
                 String before = AtomicFileWriter.read(file.path()).orElse("");
                 List<String> lines = LineDiff.show(before, file.text());
                 out.println(file.path() + (lines.isEmpty() ? ": as it is" : ":"));
                 lines.forEach(out::println);
             }
-            Optional<String> ambiguity = sight.renderResult().ambiguity();
+            Optional<String> ambiguity = rendered.renderResult().ambiguity();
             if (ambiguity.isPresent()) {
                 out.println("refused: " + ambiguity.get());
                 return 1;
             }
             TextFile first = files.get(0);
             out.println("plan:");
-            try (SyncTarget target = options.target()) {
+            try (SyncTarget target = options.program.target(options.files)) {
                 target.plan(AtomicFileWriter.read(first.path()).orElse(""), first.text())
                         .lines()
                         .forEach(out::println);
@@ -128,34 +118,30 @@ final class RunCommand implements Callable<Integer> {
     }
 
     private int follow() throws IOException, InterruptedException {
-        if (once && options.program.exec != null) {
-            throw new ParameterException(
-                    spec.commandLine(), "--once would leave HAProxy without --exec to look after it");
-        }
-        if (once && !hook.isBlank()) {
-            throw new ParameterException(
-                    spec.commandLine(), "--hook does not run with --once; run your command after this one");
-        }
-        if (publishedName != null && (once || publishedName.isEmpty() || publishedName.contains("/"))) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--publish needs a name without a slash, such as lb-1, and can't be used with --once");
-        }
+        rejectIf(once && options.program.exec != null, "--once would leave HAProxy without --exec to look after it");
+        rejectIf(once && !hook.isBlank(), "--hook does not run with --once; run your command after this one");
+        rejectIf(
+                publishedName != null && (once || publishedName.isEmpty() || publishedName.contains("/")),
+                "--publish needs a name without a slash, such as lb-1, and can't be used with --once");
         StateFolder state = options.files.state();
-        Optional<ProcessLock> alone =
-                options.program.exec == null ? Optional.empty() : Optional.of(requireAlone(state));
-        try {
+        if (options.program.exec == null) {
             return follow(state);
-        } finally {
-            if (alone.isPresent()) {
-                alone.get().close();
-            }
+        }
+        Closeable lock = requireAlone(state);
+        try (lock) {
+            return follow(state);
+        }
+    }
+
+    private void rejectIf(boolean isInvalid, String message) {
+        if (isInvalid) {
+            throw new ParameterException(spec.commandLine(), message);
         }
     }
 
     /** Acquires the lock that prevents two programs from stopping each other's HAProxy. */
-    private static ProcessLock requireAlone(StateFolder state) throws IOException {
-        return state.execute()
+    private static Closeable requireAlone(StateFolder state) throws IOException {
+        return state.tryLockForExec()
                 .orElseThrow(
                         () -> new IllegalStateException("another haproxy-template runs a HAProxy with the state in "
                                 + state + ", or is still ending; stop it first, or give this one another --home"));
@@ -167,7 +153,7 @@ final class RunCommand implements Callable<Integer> {
         try (Client client = options.connect();
                 LiveRegistrySource registry = new LiveRegistrySource(
                         client, options.registry.source(options.files.cacheFiles()), debouncer::signal);
-                SyncTarget target = options.target(debouncer::signal)) {
+                SyncTarget target = options.program.target(options.files, debouncer::signal)) {
             registry.follow(keys);
             registry.memoryPlan().addTo(syncStatus.metrics());
             SyncPipeline pipeline = options.delivery(target);
@@ -216,7 +202,7 @@ final class RunCommand implements Callable<Integer> {
             if ((result == RoundResult.WELL && isCurrent) || result == RoundResult.FAILED) {
                 return result == RoundResult.WELL ? 0 : 1;
             }
-            debouncer.listen(Duration.ofMillis(200));
+            debouncer.await(Duration.ofMillis(200));
         }
         LOG.log(
                 System.Logger.Level.ERROR,
@@ -262,13 +248,12 @@ final class RunCommand implements Callable<Integer> {
      * effect on the synchronization.
      */
     private static final class PostSyncActions {
-        private static final System.Logger LOG = System.getLogger(PostSyncActions.class.getName());
 
         private final Path file;
         private final Supplier<StatusReport> reports;
         private final Optional<HookRunner> hook;
         private boolean isReady;
-        private long known;
+        private long knownGeneration;
         private boolean isSilent;
 
         PostSyncActions(StateFolder state, Supplier<StatusReport> reports, Optional<HookRunner> hook) {
@@ -282,9 +267,9 @@ final class RunCommand implements Callable<Integer> {
             write(report);
             logRegistryState(report.silence());
             long newest = report.state().last().map(LastChange::generation).orElse(0L);
-            if (newest != known) {
+            if (newest != knownGeneration) {
                 hook.ifPresent(HookRunner::signal);
-                known = newest;
+                knownGeneration = newest;
             }
             if (result == RoundResult.WELL && !isReady) {
                 isReady = true;
@@ -317,10 +302,9 @@ final class RunCommand implements Callable<Integer> {
      * one more run.
      */
     private static final class HookRunner {
-        private static final System.Logger LOG = System.getLogger(HookRunner.class.getName());
 
         private final ShellCommand command;
-        private final Semaphore news = new Semaphore(0);
+        private final Semaphore signals = new Semaphore(0);
 
         private HookRunner(ShellCommand command) {
             this.command = command;
@@ -336,17 +320,17 @@ final class RunCommand implements Callable<Integer> {
 
         /** Requests a run; returns at once. */
         void signal() {
-            news.release();
+            signals.release();
         }
 
         private void work() {
             try {
                 while (true) {
-                    news.acquire();
-                    news.drainPermits();
-                    CommandResult commandResult = command.run();
-                    if (!commandResult.isAccepted()) {
-                        LOG.log(System.Logger.Level.WARNING, "the hook failed: {0}", commandResult.words());
+                    signals.acquire();
+                    signals.drainPermits();
+                    CommandResult result = command.run();
+                    if (!result.isAccepted()) {
+                        LOG.log(System.Logger.Level.WARNING, "the hook failed: {0}", result.words());
                     }
                 }
             } catch (InterruptedException stopped) {

@@ -22,19 +22,14 @@ public final class BackendSection {
     private final List<String> serverLines = new ArrayList<>();
     private boolean isPlain = true;
 
-    private BackendSection(String name, List<String> inherited) {
-        this.name = name;
+    BackendSection(ConfigSection section, List<String> inherited) {
+        this.name = section.name();
         this.inherited = inherited;
-    }
-
-    static BackendSection of(ConfigSection section, List<String> inherited) {
-        BackendSection backend = new BackendSection(section.name(), inherited);
-        section.lines().forEach(backend::take);
-        return backend;
+        section.lines().forEach(this::take);
     }
 
     private void take(String line) {
-        String word = LineScanner.firstWord(line, 0);
+        String word = LineTokenizer.firstWord(line, 0);
         if (word.equals("server")) {
             serverLines.add(line);
         } else {
@@ -71,12 +66,15 @@ public final class BackendSection {
         return OPEN_BALANCES.contains(kind) || (isTree && !CLOSED_BALANCES.contains(kind));
     }
 
-    /** Returns the words of the last line that starts with this word, in the section itself or in its defaults. */
     private Optional<List<String>> last(String word) {
+        return linesWith(word).reduce((earlier, later) -> later);
+    }
+
+    /** Returns the words of each line that starts with this word, first in the defaults and then in the section. */
+    private Stream<List<String>> linesWith(String word) {
         return Stream.concat(inherited.stream(), others.stream())
-                .filter(line -> LineScanner.firstWord(line, 0).equals(word))
-                .map(LineTokenizer::of)
-                .reduce((earlier, later) -> later);
+                .filter(line -> LineTokenizer.firstWord(line, 0).equals(word))
+                .map(LineTokenizer::of);
     }
 
     /** Returns the servers in the order of the text. */
@@ -85,18 +83,12 @@ public final class BackendSection {
     }
 
     List<ServerLine> read(List<String> lines) {
-        ServerLineOptions defaults = defaults();
+        ServerLineOptions defaults = linesWith("default-server")
+                .map(words -> words.subList(1, words.size()))
+                .reduce(ServerLineOptions.NONE, ServerLineOptions::with, (one, other) -> other);
         return lines.stream()
                 .map(line -> ServerLine.of(LineTokenizer.of(line), defaults))
                 .toList();
-    }
-
-    private ServerLineOptions defaults() {
-        return Stream.concat(inherited.stream(), others.stream())
-                .filter(line -> LineScanner.firstWord(line, 0).equals("default-server"))
-                .map(LineTokenizer::of)
-                .map(words -> words.subList(1, words.size()))
-                .reduce(ServerLineOptions.NONE, ServerLineOptions::with, (one, other) -> other);
     }
 
     List<String> serverLines() {

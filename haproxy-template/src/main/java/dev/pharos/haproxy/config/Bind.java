@@ -27,8 +27,6 @@ public record Bind(
     /** The prefixes that a TCP address may have. */
     private static final Set<String> PREFIXES = Set.of("", "ipv4@", "ipv6@", "tcp@", "tcp4@", "tcp6@");
 
-    private static final int MAX_DIGITS = 5;
-
     /**
      * Returns all TCP addresses of a section. Unix sockets, inherited file descriptors and UDP addresses are left out.
      */
@@ -37,7 +35,7 @@ public record Bind(
         // Almost all sections of a large configuration are backends, which have no addresses.
         for (String line : section.kind().equals("backend") ? List.<String>of() : section.lines()) {
             List<String> words =
-                    LineScanner.firstWord(line, 0).equals(section.kind().equals("global") ? "stats" : "bind")
+                    LineTokenizer.firstWord(line, 0).equals(section.kind().equals("global") ? "stats" : "bind")
                             ? LineTokenizer.of(line)
                             : List.of();
             int place = section.kind().equals("global") ? 2 : 1;
@@ -73,10 +71,7 @@ public record Bind(
 
     /** Returns -1 if it isn't a number. */
     private static int port(String text) {
-        boolean isNumber = !text.isEmpty()
-                && text.length() <= MAX_DIGITS
-                && text.chars().allMatch(letter -> letter >= '0' && letter <= '9');
-        return isNumber ? Integer.parseInt(text) : -1;
+        return text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : -1;
     }
 
     private static String host(String written, List<String> options) {

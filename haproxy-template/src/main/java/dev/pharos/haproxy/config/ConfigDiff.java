@@ -28,7 +28,7 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
     }
 
     public static ConfigDiff between(HaproxyConfig before, HaproxyConfig after) {
-        List<String> structure = SectionListDiff.difference(before.sections(), after.sections());
+        List<String> structure = compareSections(before.sections(), after.sections());
         if (!structure.isEmpty()) {
             return new ConfigDiff(structure, List.of());
         }
@@ -43,8 +43,7 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
             if (now.isProxy()) {
                 compare(before.backend(place), after.backend(place), now.label(), elsewhere, servers);
             } else {
-                OrderedLinesDiff.difference(old.lines(), now.lines())
-                        .ifPresent(text -> elsewhere.add(now.label() + ": " + text));
+                compareLines(old.lines(), now.lines()).ifPresent(text -> elsewhere.add(now.label() + ": " + text));
             }
         }
         return new ConfigDiff(elsewhere, servers);
@@ -52,8 +51,8 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
 
     private static void compare(
             BackendSection old, BackendSection now, String label, List<String> elsewhere, List<ServerChange> servers) {
-        OrderedLinesDiff.difference(old.others(), now.others()).ifPresent(text -> elsewhere.add(label + ": " + text));
-        List<ServerChange> changes = ServerListDiff.changes(old, now);
+        compareLines(old.others(), now.others()).ifPresent(text -> elsewhere.add(label + ": " + text));
+        List<ServerChange> changes = compareServers(old, now);
         if (!changes.isEmpty() && !now.isPlain()) {
             elsewhere.add(
                     label + ": a server changed, and conditions or default-server lines stand between the servers");
@@ -66,80 +65,73 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
     }
 
     /** Compares the lists of sections of two configurations. */
-    private static final class SectionListDiff {
-        static List<String> difference(List<ConfigSection> before, List<ConfigSection> after) {
-            List<String> differences = new ArrayList<>();
-            if (headers(before).equals(headers(after))) {
-                return differences;
-            }
-            Set<String> old = labels(before);
-            Set<String> now = labels(after);
-            now.stream().filter(label -> !old.contains(label)).forEach(label -> differences.add(label + " is new"));
-            old.stream().filter(label -> !now.contains(label)).forEach(label -> differences.add(label + " is gone"));
-            if (differences.isEmpty()) {
-                differences.add("the sections stand in another order, or one names other defaults");
-            }
+    private static List<String> compareSections(List<ConfigSection> before, List<ConfigSection> after) {
+        List<String> differences = new ArrayList<>();
+        if (headers(before).equals(headers(after))) {
             return differences;
         }
-
-        private static List<List<String>> headers(List<ConfigSection> sections) {
-            return sections.stream().map(ConfigSection::header).toList();
+        Set<String> old = labels(before);
+        Set<String> now = labels(after);
+        now.stream().filter(label -> !old.contains(label)).forEach(label -> differences.add(label + " is new"));
+        old.stream().filter(label -> !now.contains(label)).forEach(label -> differences.add(label + " is gone"));
+        if (differences.isEmpty()) {
+            differences.add("the sections stand in another order, or one names other defaults");
         }
-
-        private static Set<String> labels(List<ConfigSection> sections) {
-            Set<String> labels = new LinkedHashSet<>();
-            sections.forEach(section -> labels.add(section.label()));
-            return labels;
-        }
+        return differences;
     }
 
-    /** Compares lists of lines whose order matters. */
-    private static final class OrderedLinesDiff {
-        /** Describes the first difference; empty if there is none. */
-        static Optional<String> difference(List<String> before, List<String> after) {
-            int common = Math.min(before.size(), after.size());
-            int place = 0;
-            while (place < common && haveSameTokens(before.get(place), after.get(place))) {
-                place++;
-            }
-            if (place == before.size() && place == after.size()) {
-                return Optional.empty();
-            }
-            if (after.size() > before.size()) {
-                return Optional.of("`" + after.get(place) + "` is new");
-            }
-            if (after.size() < before.size()) {
-                return Optional.of("`" + before.get(place) + "` is gone");
-            }
-            return Optional.of("`" + after.get(place) + "` was `" + before.get(place) + "`");
-        }
+    private static List<List<String>> headers(List<ConfigSection> sections) {
+        return sections.stream().map(ConfigSection::header).toList();
+    }
 
-        private static boolean haveSameTokens(String before, String after) {
-            return before.equals(after) || LineTokenizer.of(before).equals(LineTokenizer.of(after));
+    private static Set<String> labels(List<ConfigSection> sections) {
+        Set<String> labels = new LinkedHashSet<>();
+        sections.forEach(section -> labels.add(section.label()));
+        return labels;
+    }
+
+    /** Describes the first difference between lines whose order matters; empty if there is none. */
+    private static Optional<String> compareLines(List<String> before, List<String> after) {
+        int common = Math.min(before.size(), after.size());
+        int place = 0;
+        while (place < common && haveSameTokens(before.get(place), after.get(place))) {
+            place++;
         }
+        if (place == before.size() && place == after.size()) {
+            return Optional.empty();
+        }
+        if (after.size() > before.size()) {
+            return Optional.of("`" + after.get(place) + "` is new");
+        }
+        if (after.size() < before.size()) {
+            return Optional.of("`" + before.get(place) + "` is gone");
+        }
+        return Optional.of("`" + after.get(place) + "` was `" + before.get(place) + "`");
+    }
+
+    private static boolean haveSameTokens(String before, String after) {
+        return before.equals(after) || LineTokenizer.of(before).equals(LineTokenizer.of(after));
     }
 
     /** Compares the servers of a backend. Their order doesn't matter, and unchanged lines aren't parsed. */
-    private static final class ServerListDiff {
-        static List<ServerChange> changes(BackendSection before, BackendSection after) {
-            Set<String> gone = new LinkedHashSet<>(before.serverLines());
-            List<String> come = new ArrayList<>();
-            for (String line : after.serverLines()) {
-                if (!gone.remove(line)) {
-                    come.add(line);
-                }
+    private static List<ServerChange> compareServers(BackendSection before, BackendSection after) {
+        Set<String> gone = new LinkedHashSet<>(before.serverLines());
+        List<String> come = new ArrayList<>();
+        for (String line : after.serverLines()) {
+            if (!gone.remove(line)) {
+                come.add(line);
             }
-            Map<String, ServerLine> old = new LinkedHashMap<>();
-            before.read(List.copyOf(gone)).forEach(server -> old.put(server.name(), server));
-            List<ServerChange> changes = new ArrayList<>();
-            for (ServerLine server : after.read(come)) {
-                Optional<ServerLine> same = Optional.ofNullable(old.remove(server.name()));
-                if (!same.equals(Optional.of(server))) {
-                    changes.add(new ServerChange(after, same, Optional.of(server)));
-                }
-            }
-            old.values().forEach(server -> changes.add(new ServerChange(after, Optional.of(server), Optional.empty())));
-            return changes;
         }
+        Map<String, ServerLine> old = new LinkedHashMap<>();
+        before.read(List.copyOf(gone)).forEach(server -> old.put(server.name(), server));
+        List<ServerChange> changes = new ArrayList<>();
+        for (ServerLine server : after.read(come)) {
+            Optional<ServerLine> same = Optional.ofNullable(old.remove(server.name()));
+            if (!same.equals(Optional.of(server))) {
+                changes.add(new ServerChange(after, same, Optional.of(server)));
+            }
+        }
+        old.values().forEach(server -> changes.add(new ServerChange(after, Optional.of(server), Optional.empty())));
+        return changes;
     }
 }

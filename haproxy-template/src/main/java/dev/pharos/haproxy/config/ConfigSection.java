@@ -68,9 +68,9 @@ public final class ConfigSection {
     /** Returns the lines after the first one, without comments, blank lines and indentation. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        int at = header.isEmpty() ? start : LineScanner.after(text, start);
+        int at = header.isEmpty() ? start : LineTokenizer.nextLine(text, start);
         while (at < end) {
-            int next = LineScanner.after(text, at);
+            int next = LineTokenizer.nextLine(text, at);
             String line = text.substring(at, next).strip();
             if (!line.isEmpty() && line.charAt(0) != '#') {
                 lines.add(line);

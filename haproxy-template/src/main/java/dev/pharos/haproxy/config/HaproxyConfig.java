@@ -8,50 +8,28 @@ import java.util.Set;
 /**
  * A parsed HAProxy configuration, split into sections. It isn't validated: only HAProxy can do that. Sections are
  * parsed on demand, so that splitting megabytes takes milliseconds. Immutable.
+ *
+ * @param sections in the order of the text
  */
-public final class HaproxyConfig {
-    private static final Set<String> KINDS = Set.of(
-            "global",
-            "defaults",
-            "frontend",
-            "backend",
-            "listen",
-            "peers",
-            "resolvers",
-            "userlist",
-            "mailers",
-            "program",
-            "cache",
-            "ring",
-            "http-errors",
-            "fcgi-app",
-            "log-forward",
-            "log-profile",
-            "crt-store",
-            "traces",
-            "acme");
+public record HaproxyConfig(List<ConfigSection> sections) {
+    private static final Set<String> KINDS = Set.of("""
+            global defaults frontend backend listen peers resolvers userlist mailers program cache
+            ring http-errors fcgi-app log-forward log-profile crt-store traces acme""".split("\\s"));
 
-    private final List<ConfigSection> sections;
-
-    private HaproxyConfig(List<ConfigSection> sections) {
-        this.sections = List.copyOf(sections);
-    }
-
-    /** Parses a configuration. */
     public static HaproxyConfig of(String text) {
         List<ConfigSection> sections = new ArrayList<>();
         int start = 0;
         List<String> header = List.of();
-        for (int at = 0; at < text.length(); at = LineScanner.after(text, at)) {
-            if (KINDS.contains(LineScanner.firstWord(text, at))) {
+        for (int at = 0; at < text.length(); at = LineTokenizer.nextLine(text, at)) {
+            if (KINDS.contains(LineTokenizer.firstWord(text, at))) {
                 add(sections, new ConfigSection(text, start, at, header));
                 start = at;
                 header = LineTokenizer.of(
-                        text.substring(at, LineScanner.after(text, at)).strip());
+                        text.substring(at, LineTokenizer.nextLine(text, at)).strip());
             }
         }
         add(sections, new ConfigSection(text, start, text.length(), header));
-        return new HaproxyConfig(sections);
+        return new HaproxyConfig(List.copyOf(sections));
     }
 
     /** Skips the text before the first section if it has only comments. */
@@ -59,11 +37,6 @@ public final class HaproxyConfig {
         if (!section.kind().isEmpty() || !section.lines().isEmpty()) {
             sections.add(section);
         }
-    }
-
-    /** Returns the sections in the order of the text. */
-    public List<ConfigSection> sections() {
-        return sections;
     }
 
     /**
@@ -94,7 +67,7 @@ public final class HaproxyConfig {
     }
 
     BackendSection backend(int place) {
-        return BackendSection.of(sections.get(place), inherited(place));
+        return new BackendSection(sections.get(place), inherited(place));
     }
 
     /** Returns the lines of the {@code defaults} section that it names, or of the last one before it. */

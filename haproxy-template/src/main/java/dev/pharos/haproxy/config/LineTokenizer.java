@@ -22,6 +22,25 @@ final class LineTokenizer {
         return new LineTokenizer(line).split();
     }
 
+    /** Returns the start of the next line. */
+    static int nextLine(String text, int at) {
+        int end = text.indexOf('\n', at);
+        return end < 0 ? text.length() : end + 1;
+    }
+
+    /** Returns the first word of the line that starts here, without splitting the text; empty if it is blank. */
+    static String firstWord(String text, int at) {
+        int start = at;
+        while (start < text.length() && (text.charAt(start) == ' ' || text.charAt(start) == '\t')) {
+            start++;
+        }
+        int end = start;
+        while (end < text.length() && text.charAt(end) > ' ') {
+            end++;
+        }
+        return text.substring(start, end);
+    }
+
     private List<String> split() {
         while (next < line.length() && line.charAt(next) != '#') {
             take(line.charAt(next++));

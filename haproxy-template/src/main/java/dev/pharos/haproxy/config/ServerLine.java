@@ -58,11 +58,7 @@ public record ServerLine(String name, ServerAddress address, ServerLineOptions o
 
         /** Returns whether it is an IP address with a port, so that no name has to be resolved. */
         public boolean isLiteral() {
-            return isNumeric() && !port.isEmpty() && port.chars().allMatch(letter -> letter >= '0' && letter <= '9');
-        }
-
-        private boolean isNumeric() {
-            return host.matches(IP4) || host.matches(IP6);
+            return (host.matches(IP4) || host.matches(IP6)) && port.matches("[0-9]+");
         }
 
         @Override

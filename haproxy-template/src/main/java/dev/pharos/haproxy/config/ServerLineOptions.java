@@ -1,6 +1,7 @@
 package dev.pharos.haproxy.config;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,31 +11,25 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** The options of a server, such as {@code check inter 2s weight 10}. Immutable. */
-public final class ServerLineOptions {
+public record ServerLineOptions(Map<String, List<String>> settings) {
     static final ServerLineOptions NONE = new ServerLineOptions(Map.of());
 
     private static final Map<String, String> OPPOSITES = Map.of("enabled", "disabled", "stick", "non-stick");
 
     /** Options that {@code no-} removes. For all others, {@code no-} is an option itself. */
-    private static final Set<String> SWITCHES = Set.of(
-            "agent-check",
-            "backup",
-            "check",
-            "check-send-proxy",
-            "check-ssl",
-            "send-proxy",
-            "send-proxy-v2",
-            "send-proxy-v2-ssl",
-            "send-proxy-v2-ssl-cn",
-            "ssl",
-            "tfo",
-            "verifyhost");
+    private static final Set<String> SWITCHES = Set.of("""
+            agent-check backup check check-send-proxy check-ssl send-proxy send-proxy-v2
+            send-proxy-v2-ssl send-proxy-v2-ssl-cn ssl tfo verifyhost""".split("\\s"));
 
-    private final Map<String, List<String>> settings;
-
-    private ServerLineOptions(Map<String, List<String>> settings) {
-        this.settings = settings;
-    }
+    /**
+     * The options without a value (HAProxy configuration manual, 5.2). All others have one, unless they begin with
+     * {@code no-}; {@code usesrc} and {@code interface} count as separate options.
+     */
+    private static final Set<String> WITHOUT_VALUE = Set.of("""
+            agent-check allow-0rtt backup check check-pool-conn-name check-reuse-pool check-send-proxy
+            check-ssl check-via-socks4 disabled enabled force-sslv3 force-tlsv10 force-tlsv11
+            force-tlsv12 force-tlsv13 non-stick send-proxy send-proxy-v2 send-proxy-v2-ssl
+            send-proxy-v2-ssl-cn ssl ssl-reuse sslv3 stick tfo tls-tickets tlsv10 tlsv11 tlsv12 tlsv13""".split("\\s"));
 
     /** Returns these options, overridden by the given ones. */
     ServerLineOptions with(List<String> words) {
@@ -42,11 +37,12 @@ public final class ServerLineOptions {
         int next = 0;
         while (next < words.size()) {
             String word = words.get(next);
-            int end = Math.min(words.size(), next + 1 + ServerOptionArity.values(word));
+            boolean hasValue = !word.startsWith("no-") && !WITHOUT_VALUE.contains(word);
+            int end = Math.min(words.size(), next + (hasValue ? 2 : 1));
             put(more, word, List.copyOf(words.subList(next + 1, end)));
             next = end;
         }
-        return new ServerLineOptions(more);
+        return new ServerLineOptions(Collections.unmodifiableMap(more));
     }
 
     private static void put(Map<String, List<String>> settings, String word, List<String> values) {
@@ -97,58 +93,7 @@ public final class ServerLineOptions {
     }
 
     @Override
-    public boolean equals(Object other) {
-        return other instanceof ServerLineOptions same && settings.equals(same.settings);
-    }
-
-    @Override
-    public int hashCode() {
-        return settings.hashCode();
-    }
-
-    @Override
     public String toString() {
         return String.join(" ", without(Set.of()));
-    }
-
-    /** Knows how many values an option of a server has (HAProxy configuration manual, 5.2). */
-    private static final class ServerOptionArity {
-        private static final Set<String> ALONE = Set.of(
-                "agent-check",
-                "allow-0rtt",
-                "backup",
-                "check",
-                "check-pool-conn-name",
-                "check-reuse-pool",
-                "check-send-proxy",
-                "check-ssl",
-                "check-via-socks4",
-                "disabled",
-                "enabled",
-                "force-sslv3",
-                "force-tlsv10",
-                "force-tlsv11",
-                "force-tlsv12",
-                "force-tlsv13",
-                "non-stick",
-                "send-proxy",
-                "send-proxy-v2",
-                "send-proxy-v2-ssl",
-                "send-proxy-v2-ssl-cn",
-                "ssl",
-                "ssl-reuse",
-                "sslv3",
-                "stick",
-                "tfo",
-                "tls-tickets",
-                "tlsv10",
-                "tlsv11",
-                "tlsv12",
-                "tlsv13");
-
-        /** All others have one value; {@code usesrc} and {@code interface} count as separate options. */
-        static int values(String word) {
-            return word.startsWith("no-") || ALONE.contains(word) ? 0 : 1;
-        }
     }
 }

@@ -13,21 +13,12 @@ import java.util.stream.Collectors;
  * Validates files with an external program before they replace the current ones. The candidates are written next to the
  * current files under temporary names. If one file refers to another by its full path, the reference is changed to the
  * candidate.
+ *
+ * @param command such as {@code haproxy -c -f {file}}; an empty one accepts everything
  */
-public final class ConfigValidator {
+public record ConfigValidator(String command) {
     /** The placeholder for the first file in the command. */
     public static final String FILE = "{file}";
-
-    private final String command;
-
-    /**
-     * Creates a validator that runs a command.
-     *
-     * @param command such as {@code haproxy -c -f {file}}; an empty one accepts everything
-     */
-    public ConfigValidator(String command) {
-        this.command = command;
-    }
 
     /**
      * Runs the command and waits for its result.
@@ -46,11 +37,9 @@ public final class ConfigValidator {
                 Files.writeString(candidate(file.path()), exchange(file.text(), candidates, false));
             }
             String first = candidate(files.get(0).path()).toString();
-            CommandResult commandResult = ShellCommand.of(
-                            command.replace(FILE, "'" + first.replace("'", "'\\''") + "'"))
-                    .run();
-            return new CommandResult(
-                    commandResult.isAccepted(), exchange(reasons(commandResult.words()), candidates, true));
+            String line = command.replace(FILE, "'" + first.replace("'", "'\\''") + "'");
+            CommandResult result = ShellCommand.of(line).run();
+            return new CommandResult(result.isAccepted(), exchange(reasons(result.words()), candidates, true));
         } finally {
             for (Path candidate : candidates.values()) {
                 Files.deleteIfExists(candidate);

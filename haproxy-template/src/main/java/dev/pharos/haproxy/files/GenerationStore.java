@@ -32,11 +32,7 @@ public final class GenerationStore {
     private final Path folder;
     private final int kept;
 
-    /**
-     * Creates a store in a folder.
-     *
-     * @param kept how many generations are kept; the oldest ones are deleted first
-     */
+    /** @param kept how many generations are kept; the oldest ones are deleted first */
     GenerationStore(Path folder, int kept) {
         this.folder = folder;
         this.kept = kept;
@@ -109,12 +105,10 @@ public final class GenerationStore {
 
     private static void delete(Path folder) throws IOException {
         if (Files.exists(folder)) {
-            List<Path> inside;
             try (Stream<Path> all = Files.walk(folder)) {
-                inside = all.sorted(Comparator.reverseOrder()).toList();
-            }
-            for (Path one : inside) {
-                Files.delete(one);
+                for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(one);
+                }
             }
         }
     }

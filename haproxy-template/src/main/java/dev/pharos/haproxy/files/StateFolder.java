@@ -1,10 +1,13 @@
 package dev.pharos.haproxy.files;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 
@@ -66,14 +69,29 @@ public final class StateFolder {
         return folder.resolve("status.json");
     }
 
-    /** Acquires the lock for changes of files; blocks while another process holds it. */
-    public ProcessLock lock() throws IOException {
-        return ProcessLock.take(folder.resolve("lock"));
+    /**
+     * Acquires the lock for changes of files; blocks while another process holds it. Closing the result releases it,
+     * and so does the end of the process.
+     */
+    public Closeable lock() throws IOException {
+        FileChannel channel = FileChannel.open(folder.resolve("lock"), CREATE, WRITE);
+        try {
+            channel.lock();
+            return channel;
+        } catch (IOException | RuntimeException failure) {
+            channel.close();
+            throw failure;
+        }
     }
 
     /** Acquires the lock for a program that runs its own HAProxy; empty if another one holds it. */
-    public Optional<ProcessLock> execute() throws IOException {
-        return ProcessLock.tryTake(folder.resolve("exec.lock"));
+    public Optional<Closeable> tryLockForExec() throws IOException {
+        FileChannel channel = FileChannel.open(folder.resolve("exec.lock"), CREATE, WRITE);
+        if (channel.tryLock() == null) {
+            channel.close();
+            return Optional.empty();
+        }
+        return Optional.of(channel);
     }
 
     /** Returns the number of the pinned generation, if there is one. */
@@ -101,43 +119,5 @@ public final class StateFolder {
     @Override
     public String toString() {
         return folder.toString();
-    }
-
-    /**
-     * A file lock between processes: only its holder changes the files. The kernel releases it when the process ends.
-     */
-    public static final class ProcessLock implements AutoCloseable {
-        private final FileChannel channel;
-
-        private ProcessLock(FileChannel channel) {
-            this.channel = channel;
-        }
-
-        /** Acquires the lock; blocks while another process holds it. */
-        static ProcessLock take(Path lock) throws IOException {
-            FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            try {
-                channel.lock();
-                return new ProcessLock(channel);
-            } catch (IOException | RuntimeException failure) {
-                channel.close();
-                throw failure;
-            }
-        }
-
-        /** Acquires the lock without waiting; returns empty if another process holds it. */
-        static Optional<ProcessLock> tryTake(Path lock) throws IOException {
-            FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            if (channel.tryLock() == null) {
-                channel.close();
-                return Optional.empty();
-            }
-            return Optional.of(new ProcessLock(channel));
-        }
-
-        @Override
-        public void close() throws IOException {
-            channel.close();
-        }
     }
 }

@@ -49,29 +49,27 @@ final class ClaimHistory implements AutoCloseable {
     /** By default, servers accept at most 128 operations in a transaction. One service has fewer claims than this. */
     private static final int MAX_AT_ONCE = 120;
 
-    private static final long LAST_WORDS_SECONDS = 2;
+    private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
     private final Client client;
     private final DiscoveryKeys keys;
+    private final String folder;
     private final PrefixCache cache;
     private CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
-    private volatile String complaint = "";
+    private volatile String loggedFailure = "";
 
     ClaimHistory(Client client, DiscoveryKeys keys, RegistryCacheFiles cacheFiles, Runnable whenChanged) {
         this.client = client;
         this.keys = keys;
-        this.cache = PrefixCache.open(client, folder(), cacheFiles.keys(folder()));
+        this.folder = keys.folder() + ".claims/";
+        this.cache = PrefixCache.open(client, folder, cacheFiles.keys(folder));
         cache.addListener(update -> whenChanged.run());
         // The cache only counts as ready after its listeners have got the first state.
         detach(cache.ready().thenRun(whenChanged));
     }
 
-    private String folder() {
-        return keys.folder() + ".claims/";
-    }
-
     private String key(Claim claim) {
-        return folder() + claim.service() + "/" + claim.kind().name().toLowerCase(Locale.ROOT) + "/" + claim.value();
+        return folder + claim.service() + "/" + claim.kind().name().toLowerCase(Locale.ROOT) + "/" + claim.value();
     }
 
     /** Returns whether the keys have been loaded from the registry. */
@@ -97,7 +95,7 @@ final class ClaimHistory implements AutoCloseable {
             }
         });
         for (KeyValue pair : recorded.keyValues()) {
-            String[] parts = pair.key().toUtf8().substring(folder().length()).split("/", -1);
+            String[] parts = pair.key().toUtf8().substring(folder.length()).split("/", -1);
             if (parts.length == 3 && parts[1].equals("name")) {
                 since.put(new Claim(parts[0], Kind.NAME, parts[2]), pair.modRevision());
             }
@@ -164,13 +162,13 @@ final class ClaimHistory implements AutoCloseable {
      */
     private void logFailure(Throwable failure) {
         String reason = String.valueOf(failure.getMessage());
-        if (!reason.equals(complaint)) {
-            complaint = reason;
+        if (!reason.equals(loggedFailure)) {
+            loggedFailure = reason;
             LOG.log(
                     System.Logger.Level.WARNING,
                     "the registry does not keep which service asked first for a port or host; this program needs to"
                             + " write below {0}: {1}",
-                    folder(),
+                    folder,
                     reason);
         }
     }
@@ -179,7 +177,7 @@ final class ClaimHistory implements AutoCloseable {
     @Override
     public void close() {
         try {
-            writing.get(LAST_WORDS_SECONDS, TimeUnit.SECONDS);
+            writing.get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException unwritten) {
             LOG.log(System.Logger.Level.DEBUG, "the next start records it: {0}", unwritten.toString());
         } catch (InterruptedException interruption) {

@@ -9,9 +9,10 @@ import dev.pharos.wire.internal.Tenant;
 /** Divides the heap of {@code haproxy-template}. Every limit that depends on the size of the heap is in this file. */
 public final class GeneratorMemoryPlan {
     private final long heapBytes = HeapBudget.heapBytes();
+    private final long registryBytes = heapBytes / 3;
 
     /** The records of all services, and the instances that self-preservation keeps. */
-    private final CatalogBudget registry = CatalogBudget.ofTotal(registryBytes());
+    private final CatalogBudget registry = CatalogBudget.ofTotal(registryBytes);
 
     private final HeapBudget budget = new HeapBudget(heapBytes);
 
@@ -19,26 +20,19 @@ public final class GeneratorMemoryPlan {
     private final FairBudget retained = budget.share("retained-instances", heapBytes / 8);
 
     GeneratorMemoryPlan() {
-        budget.reserve("runtime", runtimeBytes());
-        budget.measure("registry", registryBytes(), registry::usedBytes);
+        // Classes, templates and the client.
+        long runtimeBytes = Math.min(16 << 20, heapBytes / 4);
+        budget.reserve("runtime", runtimeBytes);
+        budget.measure("registry", registryBytes, registry::usedBytes);
         // A round has the running configuration and the next one. Each is much smaller than the records behind it.
         budget.reserve("renderings", heapBytes / 8);
         HeapBudget.require(
-                runtimeBytes() + registryBytes() + heapBytes / 8 + retained.capacityBytes() <= budget.capacityBytes(),
+                runtimeBytes + registryBytes + heapBytes / 8 + retained.capacityBytes() <= budget.capacityBytes(),
                 "all parts must fit together");
     }
 
     FairBudget.Account retained(String service) {
         return retained.open(new Tenant(Tenant.Kind.USER, service));
-    }
-
-    /** Classes, templates and the client. */
-    private long runtimeBytes() {
-        return Math.min(16 << 20, heapBytes / 4);
-    }
-
-    private long registryBytes() {
-        return heapBytes / 3;
     }
 
     CatalogBudget registry() {

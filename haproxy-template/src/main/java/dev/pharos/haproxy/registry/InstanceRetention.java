@@ -24,10 +24,13 @@ import java.util.Map;
  *   any --drains, or is taken out by an operator--&gt; forgotten
  * </pre>
  *
+ * <p>This comes after the catalog's self-preservation, which only reacts to a mass loss within a short time. Retention
+ * looks at how many instances remain, however slowly the others were lost, and also keeps failing ones.
+ *
  * <p>Not thread-safe; the caller passes the time in.
  */
 final class InstanceRetention {
-    private final RetentionOptions retentionOptions;
+    private final RetentionOptions options;
     private final Account memory;
     private long lostBytes;
     private final Map<String, KnownInstance> known = new LinkedHashMap<>();
@@ -36,13 +39,13 @@ final class InstanceRetention {
     private record KnownInstance(ServiceInstance instance, long seen) {}
 
     /** @param memory bounds the lost instances of a service that keeps replacing them */
-    InstanceRetention(RetentionOptions retentionOptions, Account memory) {
+    InstanceRetention(RetentionOptions options, Account memory) {
         this.memory = memory;
-        this.retentionOptions = retentionOptions;
+        this.options = options;
     }
 
     /** Returns the snapshot with the instances that are retained. */
-    ServiceSnapshot judge(ServiceSnapshot now, long nanos) {
+    ServiceSnapshot retain(ServiceSnapshot now, long nanos) {
         // A service that has disappeared completely has no settings any more; the last ones apply.
         settings = now.isEmpty() ? settings : now.settings();
         recordInstances(now, nanos);
@@ -78,7 +81,7 @@ final class InstanceRetention {
         for (Iterator<KnownInstance> each = known.values().iterator(); each.hasNext(); ) {
             KnownInstance next = each.next();
             long bytes = now.find(next.instance().id()).isEmpty() ? DiscoveryJsonCodec.heapBytes(next.instance()) : 0;
-            if (nanos - next.seen() > retentionOptions.timeout().toNanos() || (bytes > 0 && !memory.tryCharge(bytes))) {
+            if (nanos - next.seen() > options.timeout().toNanos() || (bytes > 0 && !memory.tryCharge(bytes))) {
                 each.remove();
             } else {
                 lostBytes += bytes;
@@ -94,9 +97,9 @@ final class InstanceRetention {
 
     private int minimum() {
         try {
-            return settings.get(RetentionOptions.MINIMUM).map(Integer::parseInt).orElse(retentionOptions.minimum());
+            return settings.get(RetentionOptions.MINIMUM).map(Integer::parseInt).orElse(options.minimum());
         } catch (NumberFormatException unfit) {
-            return retentionOptions.minimum();
+            return options.minimum();
         }
     }
 
@@ -104,7 +107,7 @@ final class InstanceRetention {
         return switch (settings.get(RetentionOptions.EMPTY).orElse("").toLowerCase(Locale.ROOT)) {
             case "keep" -> BelowMinimum.KEEP;
             case "drop" -> BelowMinimum.DROP;
-            default -> retentionOptions.belowMinimum();
+            default -> options.belowMinimum();
         };
     }
 

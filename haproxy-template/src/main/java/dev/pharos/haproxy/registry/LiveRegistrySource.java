@@ -4,7 +4,6 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.internal.ConsumerAckReporter;
@@ -47,9 +46,9 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     private static final int MAX_FOLDERS = 200;
 
     /** How long to wait for the registry after the start before the cached state of an earlier run is used. */
-    private static final long HOPE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long FIRST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private static final Duration QUESTION = Duration.ofSeconds(2);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Client client;
     private final RegistrySourceOptions options;
@@ -57,13 +56,13 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     private final GeneratorMemoryPlan memoryPlan = new GeneratorMemoryPlan();
     private final ServiceCatalog catalog;
     private final long openedAt = System.nanoTime();
-    private final Map<String, InstanceRetention> memories = new HashMap<>();
+    private final Map<String, InstanceRetention> retentions = new HashMap<>();
     private final RetainedInstancesFile instancesFile;
     private final ClaimHistory claims;
     private final HostResolver resolver;
     private final SortedMap<String, PlainKeyCache> folders = new TreeMap<>();
 
-    private Optional<ConsumerAckPublisher> notices = Optional.empty();
+    private Optional<ConsumerAckPublisher> drainAcks = Optional.empty();
 
     /**
      * Opens the source, and begins to load the registry.
@@ -85,8 +84,8 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
                 new HostResolver(HostResolver::askSystem, options.cacheFiles().hosts(), whenChanged);
         this.instancesFile = new RetainedInstancesFile(options.cacheFiles().kept());
         instancesFile.all().forEach(this::remember);
-        long copied = openedAt - catalog.age().toNanos();
-        catalog.cachedServices().forEach((name, snapshot) -> memory(name).judge(snapshot, copied));
+        long cachedAt = openedAt - catalog.age().toNanos();
+        catalog.cachedServices().forEach((name, snapshot) -> retentionOf(name).retain(snapshot, cachedAt));
         catalog.addListener(update -> whenChanged.run());
         // A registry without services causes no update events.
         detach(catalog.ready().thenRun(whenChanged));
@@ -94,56 +93,50 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
 
     private void remember(String name, RetainedInstances instances) {
         Duration since = Duration.between(instances.since(), Instant.now());
-        memory(name).judge(instances.snapshot(), openedAt - since.toNanos());
+        retentionOf(name).retain(instances.snapshot(), openedAt - since.toNanos());
         catalog.reportMissing(name, instances.instances(), since);
     }
 
-    private InstanceRetention memory(String name) {
-        return memories.computeIfAbsent(
+    private InstanceRetention retentionOf(String name) {
+        return retentions.computeIfAbsent(
                 name, first -> new InstanceRetention(options.retentionOptions(), memoryPlan.retained(name)));
     }
 
     @Override
     public boolean isKnown() {
-        boolean isLate = System.nanoTime() - openedAt > HOPE_NANOS;
+        boolean isLate = System.nanoTime() - openedAt > FIRST_ANSWER_NANOS;
         // The program also works if its user has no permission to read the claims.
-        return catalog.isReady() ? claims.isKnown() || isLate : isLate && !memories.isEmpty();
+        return catalog.isReady() ? claims.isKnown() || isLate : isLate && !retentions.isEmpty();
     }
 
     @Override
     public Optional<String> unavailableReason() {
-        if (System.nanoTime() - openedAt < HOPE_NANOS) {
+        if (System.nanoTime() - openedAt < FIRST_ANSWER_NANOS) {
             return Optional.empty();
         }
         try {
-            client.kv().withTimeout(QUESTION).get(options.keys().rootPrefix());
+            client.kv().withTimeout(PROBE_TIMEOUT).get(options.keys().rootPrefix());
             return Optional.empty();
         } catch (CallFailedException failure) {
-            if (!failure.isTransient()) {
-                return Optional.of("the registry at " + endpoints()
-                        + " refuses this client. Its --user needs read on the prefix "
-                        + options.keys().rootPrefix() + ": " + failure.getMessage());
-            }
-            return Optional.of("the registry at " + endpoints()
-                    + " does not answer, so nothing is known yet. Start it, or name another one with --endpoints: "
-                    + failure.getMessage());
+            String endpoints = client.endpoints().stream().map(Object::toString).collect(Collectors.joining(", "));
+            String problem = failure.isTransient()
+                    ? "does not answer, so nothing is known yet. Start it, or name another one with --endpoints"
+                    : "refuses this client. Its --user needs read on the prefix "
+                            + options.keys().rootPrefix();
+            return Optional.of("the registry at " + endpoints + " " + problem + ": " + failure.getMessage());
         }
-    }
-
-    private String endpoints() {
-        return client.endpoints().stream().map(Object::toString).collect(Collectors.joining(", "));
     }
 
     /** Enables acknowledgements: from now on, draining instances learn when this program sends them no new requests. */
     public void enableDrainAcks() {
-        notices = Optional.of(new ConsumerAckPublisher(client, options.keys()));
+        drainAcks = Optional.of(new ConsumerAckPublisher(client, options.keys()));
     }
 
     @Override
     public void onApplied(RegistrySnapshot registrySnapshot) {
         SortedMap<String, ServiceSnapshot> offered = new TreeMap<>(registrySnapshot.services());
         options.cluster().ifPresent(cluster -> offered.remove(cluster.name()));
-        notices.ifPresent(all -> all.tell(offered));
+        drainAcks.ifPresent(all -> all.publish(offered));
         claims.record(catalog.services(), catalog.rawSnapshot());
     }
 
@@ -183,15 +176,15 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         Map<String, ServiceSnapshot> found = catalog.services();
         SortedMap<String, ServiceSnapshot> services = new TreeMap<>();
         TreeSet<String> names = new TreeSet<>(found.keySet());
-        names.addAll(memories.keySet());
+        names.addAll(retentions.keySet());
         for (String name : names) {
-            InstanceRetention retention = memory(name);
+            InstanceRetention retention = retentionOf(name);
             ServiceSnapshot snapshot =
-                    retention.judge(forTarget(found.getOrDefault(name, ServiceSnapshot.EMPTY)), System.nanoTime());
+                    retention.retain(forTarget(found.getOrDefault(name, ServiceSnapshot.EMPTY)), System.nanoTime());
             if (!snapshot.isEmpty()) {
                 services.put(name, StandbyInstances.addTo(snapshot));
             } else if (retention.isBlank()) {
-                memories.remove(name);
+                retentions.remove(name);
             }
         }
         instancesFile.keep(services);
@@ -203,15 +196,14 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         });
         resolver.resolve(services);
         inOrder.addAll(claims.inOrder(services, catalog.rawSnapshot()));
-        RegistrySnapshot registrySnapshot =
+        RegistrySnapshot result =
                 new RegistrySnapshot(catalog.rawSnapshot().revision(), services, new TreeMap<>(), inOrder);
         for (Map.Entry<String, PlainKeyCache> folder : folders.entrySet()) {
             if (folder.getValue().isKnown()) {
-                registrySnapshot =
-                        registrySnapshot.with(folder.getKey(), folder.getValue().keys());
+                result = result.with(folder.getKey(), folder.getValue().keys());
             }
         }
-        return registrySnapshot;
+        return result;
     }
 
     /** Calls stay in this site if no instance elsewhere has the port that the proxy calls. */
@@ -224,7 +216,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
 
     @Override
     public void close() {
-        notices.ifPresent(ConsumerAckPublisher::close);
+        drainAcks.ifPresent(ConsumerAckPublisher::close);
         claims.close();
         catalog.close();
         folders.values().forEach(PlainKeyCache::close);
@@ -262,14 +254,13 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         List<PlainKey> keys() {
             PrefixSnapshot now = cache.snapshot();
             if (now != read) {
-                keys = now.keyValues().stream().map(PlainKeyCache::plain).toList();
+                keys = now.keyValues().stream()
+                        .map(pair ->
+                                new PlainKey(pair.key().toUtf8(), pair.value().toUtf8(), pair.modRevision()))
+                        .toList();
                 read = now;
             }
             return keys;
-        }
-
-        private static PlainKey plain(KeyValue pair) {
-            return new PlainKey(pair.key().toUtf8(), pair.value().toUtf8(), pair.modRevision());
         }
 
         @Override
@@ -284,10 +275,8 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
      */
     private static final class ConsumerAckPublisher implements AutoCloseable {
         private final ConsumerAckReporter acks;
-
         private final DiscoveryKeys keys;
-
-        private Map<String, ServiceSnapshot> told = Map.of();
+        private Map<String, ServiceSnapshot> published = Map.of();
 
         ConsumerAckPublisher(Client client, DiscoveryKeys keys) {
             this.acks = new ConsumerAckReporter(client, new SharedSessions(client));
@@ -295,19 +284,19 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         }
 
         /** Publishes that these are the services as HAProxy uses them now. */
-        void tell(Map<String, ServiceSnapshot> services) {
+        void publish(Map<String, ServiceSnapshot> services) {
             services.forEach((service, snapshot) -> {
-                ServiceSnapshot before = told.get(service);
+                ServiceSnapshot before = published.get(service);
                 if (before == null) {
                     acks.add(keys.consumerAckPrefix(service), snapshot);
                 } else {
                     acks.onChange(keys.consumerAckPrefix(service), before, snapshot);
                 }
             });
-            told.keySet().stream()
+            published.keySet().stream()
                     .filter(service -> !services.containsKey(service))
                     .forEach(service -> acks.remove(keys.consumerAckPrefix(service)));
-            told = Map.copyOf(services);
+            published = Map.copyOf(services);
         }
 
         @Override

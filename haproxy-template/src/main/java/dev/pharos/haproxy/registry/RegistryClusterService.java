@@ -1,7 +1,6 @@
 package dev.pharos.haproxy.registry;
 
 import dev.pharos.client.model.Endpoint;
-import dev.pharos.client.model.Endpoint.Scheme;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceStatus;
@@ -23,37 +22,26 @@ public record RegistryClusterService(String name, String port) {
      */
     ServiceSnapshot members(List<Endpoint> endpoints) {
         ServiceSnapshot snapshot = ServiceSnapshot.EMPTY.with(new ServiceSettings(Map.of(
-                "mode",
-                "tcp",
-                "port",
-                port,
-                "check",
-                "grpc",
-                "balance",
-                "leastconn",
-                "timeout-client",
-                "1h",
-                "timeout-server",
-                "1h")));
+                "mode", "tcp",
+                "port", port,
+                "check", "grpc",
+                "balance", "leastconn",
+                "timeout-client", "1h",
+                "timeout-server", "1h")));
         for (Endpoint endpoint : endpoints) {
-            int colon = endpoint.address().lastIndexOf(':');
-            if (endpoint.scheme() != Scheme.UNIX && endpoint.scheme() != Scheme.UNIXS) {
-                snapshot = snapshot.with(instance(
-                        endpoint.address(),
-                        endpoint.address().substring(0, colon),
-                        endpoint.address().substring(colon + 1)));
+            if (endpoint.path().isEmpty()) {
+                snapshot = snapshot.with(instance(endpoint));
             }
         }
         return snapshot;
     }
 
-    private ServiceInstance instance(String id, String host, String clientPort) {
-        String bare = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+    private ServiceInstance instance(Endpoint member) {
         return new ServiceInstance(
                 name,
-                id,
-                bare,
-                Map.of("client", Integer.parseInt(clientPort)),
+                member.address(),
+                member.host(),
+                Map.of("client", member.port()),
                 InstanceAttributes.EMPTY,
                 ServiceInstance.DEFAULT_WEIGHT,
                 InstanceStatus.UP,

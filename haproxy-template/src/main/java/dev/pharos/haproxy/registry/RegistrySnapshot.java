@@ -24,20 +24,12 @@ public record RegistrySnapshot(
         SortedMap<String, ServiceSnapshot> services,
         SortedMap<String, NavigableMap<String, PlainKey>> folders,
         List<Claim> claims) {
-    public static final RegistrySnapshot EMPTY = new RegistrySnapshot(0, new TreeMap<>(), new TreeMap<>());
+    public static final RegistrySnapshot EMPTY = new RegistrySnapshot(0, new TreeMap<>(), new TreeMap<>(), List.of());
 
     public RegistrySnapshot {
         services = Collections.unmodifiableSortedMap(services);
         folders = Collections.unmodifiableSortedMap(folders);
         claims = List.copyOf(claims);
-    }
-
-    /** Creates a snapshot without claims. */
-    public RegistrySnapshot(
-            long revision,
-            SortedMap<String, ServiceSnapshot> services,
-            SortedMap<String, NavigableMap<String, PlainKey>> folders) {
-        this(revision, services, folders, List.of());
     }
 
     /** Returns a copy with these claims, the oldest first. */

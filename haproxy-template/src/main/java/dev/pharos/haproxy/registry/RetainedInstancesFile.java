@@ -1,5 +1,7 @@
 package dev.pharos.haproxy.registry;
 
+import static dev.pharos.runtime.text.JsonBuilder.object;
+
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -82,31 +84,26 @@ final class RetainedInstancesFile {
     /** Replaces the retained instances by those of these snapshots. */
     void keep(Map<String, ServiceSnapshot> services) {
         SortedMap<String, RetainedInstances> now = new TreeMap<>();
-        services.forEach((name, snapshot) -> RetainedInstances.of(snapshot).ifPresent(retainedInstances -> {
+        services.forEach((name, snapshot) -> RetainedInstances.of(snapshot).ifPresent(retained -> {
             RetainedInstances before = saved.get(name);
-            now.put(name, before != null && before.hasSameContent(retainedInstances) ? before : retainedInstances);
+            now.put(name, before != null && before.hasSameContent(retained) ? before : retained);
         }));
         if (!now.equals(saved)) {
-            now.forEach((name, retainedInstances) -> {
-                if (!retainedInstances.equals(saved.get(name))) {
-                    LOG.log(
-                            System.Logger.Level.WARNING,
-                            "{0}: lost by the registry, but kept: {1}",
-                            name,
-                            ids(retainedInstances));
+            now.forEach((name, retained) -> {
+                if (!retained.equals(saved.get(name))) {
+                    List<String> ids = retained.instances().stream()
+                            .map(ServiceInstance::id)
+                            .toList();
+                    LOG.log(System.Logger.Level.WARNING, "{0}: lost by the registry, but kept: {1}", name, ids);
                 }
             });
             save(now);
         }
     }
 
-    private static List<String> ids(RetainedInstances retainedInstances) {
-        return retainedInstances.instances().stream().map(ServiceInstance::id).toList();
-    }
-
     private void save(SortedMap<String, RetainedInstances> now) {
         JsonObject text = new JsonObject();
-        now.forEach((name, retainedInstances) -> text.add(name, write(retainedInstances)));
+        now.forEach((name, retained) -> text.add(name, write(retained)));
         try {
             AtomicFileWriter.put(List.of(new TextFile(
                     file, new GsonBuilder().setPrettyPrinting().create().toJson(text))));
@@ -116,16 +113,14 @@ final class RetainedInstancesFile {
         }
     }
 
-    private static JsonObject write(RetainedInstances retainedInstances) {
+    private static JsonObject write(RetainedInstances retained) {
         JsonObject instances = new JsonObject();
-        retainedInstances
-                .instances()
+        retained.instances()
                 .forEach(instance -> instances.add(instance.id(), json(DiscoveryJsonCodec.encode(instance))));
-        JsonObject text = new JsonObject();
-        text.addProperty("since", retainedInstances.since().toString());
-        text.add("settings", json(DiscoveryJsonCodec.encode(retainedInstances.settings())));
-        text.add("instances", instances);
-        return text;
+        return object("since", retained.since().toString())
+                .with("settings", json(DiscoveryJsonCodec.encode(retained.settings())))
+                .with("instances", instances)
+                .build();
     }
 
     private static JsonElement json(Bytes text) {
@@ -137,9 +132,8 @@ final class RetainedInstancesFile {
         try {
             JsonParser.parseString(AtomicFileWriter.read(file).orElse("{}"))
                     .getAsJsonObject()
-                    .entrySet()
-                    .forEach(one -> found.put(
-                            one.getKey(), read(one.getKey(), one.getValue().getAsJsonObject())));
+                    .asMap()
+                    .forEach((service, json) -> found.put(service, read(service, json.getAsJsonObject())));
             return found;
         } catch (IOException | RuntimeException unusable) {
             LOG.log(System.Logger.Level.WARNING, "cannot read the retained instances: {0}", unusable.toString());

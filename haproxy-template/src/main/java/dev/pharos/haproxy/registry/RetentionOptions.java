@@ -11,15 +11,10 @@ import java.time.Duration;
  * @param timeout how long lost instances are retained at most
  */
 public record RetentionOptions(int minimum, BelowMinimum belowMinimum, Duration timeout) {
-    private static final RetentionOptions DEFAULT = new RetentionOptions(1, BelowMinimum.KEEP, Duration.ofDays(1));
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofDays(1);
 
     static final String MINIMUM = "minimum";
     static final String EMPTY = "empty";
-
-    /** Returns the default options: each service retains its last instances for a day. */
-    public static RetentionOptions defaults() {
-        return DEFAULT;
-    }
 
     /** What to do with a service that has too few instances. */
     public enum BelowMinimum {

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  */
 public record InputFilter(Set<String> rawServices, List<String> rawKeyPrefixes) {
     /** Trusts nothing. */
-    static final InputFilter STRICT = new InputFilter(Set.of(), List.of());
+    public static final InputFilter STRICT = new InputFilter(Set.of(), List.of());
 
     /** HAProxy balances among at most 4,095 servers. */
     private static final int MAX_INSTANCES = 4000;

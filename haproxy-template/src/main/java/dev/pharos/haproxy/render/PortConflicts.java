@@ -97,12 +97,9 @@ final class PortConflicts {
     private void reserveStaticBind(Bind bind) {
         for (Bind other : taken) {
             if (ambiguity.isEmpty() && bind.isSameAs(other) && isAmbiguous(bind, other)) {
-                ambiguity = Optional.of(("%s binds %s, and so does %s: each would get some of the connections."
-                                + " Give one of them another address")
-                        .formatted(
-                                bind.section().label(),
-                                bind.address(),
-                                other.section().label()));
+                ambiguity = Optional.of(bind.section().label() + " binds " + bind.address() + ", and so does "
+                        + other.section().label()
+                        + ": each would get some of the connections. Give one of them another address");
             }
         }
         taken.add(bind);

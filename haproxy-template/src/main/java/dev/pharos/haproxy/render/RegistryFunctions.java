@@ -21,9 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The template functions that read the registry, the environment and files. Not thread-safe. */
 final class RegistryFunctions {
+    private static final Map<String, Object> FREE_SLOT =
+            Map.of("address", "127.0.0.1:1", "weight", 0, "enabled", false, "zone", "");
+
     private final Map<String, String> environment;
     private final TemplateLoader files;
-    private final Map<String, Map<String, Object>> portraits = new HashMap<>();
+    private final Map<String, Map<String, Object>> serviceModels = new HashMap<>();
     private final Set<String> wanted = new LinkedHashSet<>();
     private final Set<Template> companions = new LinkedHashSet<>();
     private final SortedMap<String, String> refused = new TreeMap<>();
@@ -38,14 +41,14 @@ final class RegistryFunctions {
     /** Sets the snapshot for the next templates, and forgets everything about the last one. */
     void setSnapshot(RegistrySnapshot next) {
         snapshot = next;
-        portraits.clear();
+        serviceModels.clear();
         wanted.clear();
         companions.clear();
         refused.clear();
     }
 
     /** Sets the template that is rendered next. */
-    void setSnapshot(Template next) {
+    void setTemplate(Template next) {
         current = next;
     }
 
@@ -72,12 +75,9 @@ final class RegistryFunctions {
         return snapshot.services().entrySet().stream()
                 .filter(service ->
                         service.getValue().settings().values().entrySet().containsAll(conditions.entrySet()))
-                .map(service -> serviceModel(service.getKey(), service.getValue()))
+                .map(service -> serviceModels.computeIfAbsent(
+                        service.getKey(), name -> TemplateModel.ofService(name, service.getValue())))
                 .toList();
-    }
-
-    private Map<String, Object> serviceModel(String name, ServiceSnapshot snapshot) {
-        return portraits.computeIfAbsent(name, first -> TemplateModel.ofService(name, snapshot));
     }
 
     /** Returns a setting of a service, or the default from the template, or an empty text. */
@@ -95,10 +95,40 @@ final class RegistryFunctions {
                 service, snapshot.members(service), InstanceFilters.matching(given.conditions()));
     }
 
+    /**
+     * Assigns instances to server slots, some of them free, for a HAProxy that can change servers but not add any.
+     * Instances mostly keep their slot when others are added or removed, although no state is stored. The number of
+     * slots is a multiple of the step.
+     */
     List<Map<String, Object>> slots(TemplateArguments given) {
         String service = given.text("service");
-        return ServerSlots.assign(
-                TemplateModel.ofInstances(service, snapshot.members(service), any -> true), given.number("step", 10));
+        List<Map<String, Object>> instances =
+                TemplateModel.ofInstances(service, snapshot.members(service), any -> true);
+        int step = given.number("step", 10);
+        if (step < 1) {
+            throw new IllegalArgumentException("places grow by one at least, not by " + step);
+        }
+        int places = (instances.size() / step + 1) * step;
+        Map<Integer, Map<String, Object>> slots = new TreeMap<>();
+        for (Map<String, Object> instance : instances) {
+            int place = Math.floorMod(String.valueOf(instance.get("id")).hashCode(), places);
+            while (slots.containsKey(place)) {
+                place = (place + 1) % places;
+            }
+            slots.put(place, slot(place, instance, false));
+        }
+        for (int place = 0; place < places; place++) {
+            slots.putIfAbsent(place, slot(place, FREE_SLOT, true));
+        }
+        return List.copyOf(slots.values());
+    }
+
+    private static Map<String, Object> slot(int place, Map<String, Object> what, boolean free) {
+        Map<String, Object> slot = new LinkedHashMap<>(what);
+        slot.put("name", "slot" + (place + 1));
+        slot.put("number", place + 1);
+        slot.put("free", free);
+        return slot;
     }
 
     List<Map<String, Object>> routes(TemplateArguments given) {
@@ -170,44 +200,6 @@ final class RegistryFunctions {
             return files.read(Path.of(given.text("path")).toAbsolutePath());
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot be read: " + failure, failure);
-        }
-    }
-
-    /**
-     * Assigns instances to a fixed number of server slots, some of them free, for a HAProxy that can change servers but
-     * not add any. Instances mostly keep their slot when others are added or removed, although no state is stored. The
-     * number of slots grows in steps.
-     */
-    private static final class ServerSlots {
-        private static final Map<String, Object> FREE =
-                Map.of("address", "127.0.0.1:1", "weight", 0, "enabled", false, "zone", "");
-
-        /** Returns all slots; their number is a multiple of the step. */
-        static List<Map<String, Object>> assign(List<Map<String, Object>> instances, int step) {
-            if (step < 1) {
-                throw new IllegalArgumentException("places grow by one at least, not by " + step);
-            }
-            int places = (instances.size() / step + 1) * step;
-            Map<Integer, Map<String, Object>> slots = new TreeMap<>();
-            for (Map<String, Object> instance : instances) {
-                int place = Math.floorMod(String.valueOf(instance.get("id")).hashCode(), places);
-                while (slots.containsKey(place)) {
-                    place = (place + 1) % places;
-                }
-                slots.put(place, slot(place, instance, false));
-            }
-            for (int place = 0; place < places; place++) {
-                slots.putIfAbsent(place, slot(place, FREE, true));
-            }
-            return List.copyOf(slots.values());
-        }
-
-        private static Map<String, Object> slot(int place, Map<String, Object> what, boolean free) {
-            Map<String, Object> slot = new LinkedHashMap<>(what);
-            slot.put("name", "slot" + (place + 1));
-            slot.put("number", place + 1);
-            slot.put("free", free);
-            return slot;
         }
     }
 }

@@ -70,14 +70,14 @@ final class TagLineTrimmer {
         String closing = kind == '{' ? "}}" : "%}";
         char quote = 0;
         for (int at = open + 2; at < text.length(); at++) {
-            char here = text.charAt(at);
+            char letter = text.charAt(at);
             if (quote != 0) {
-                at += here == '\\' ? 1 : 0;
-                quote = here == quote ? 0 : quote;
+                at += letter == '\\' ? 1 : 0;
+                quote = letter == quote ? 0 : quote;
             } else if (text.startsWith(closing, at)) {
                 return at + 2;
-            } else if (here == '"' || here == '\'') {
-                quote = here;
+            } else if (letter == '"' || letter == '\'') {
+                quote = letter;
             }
         }
         return -1;

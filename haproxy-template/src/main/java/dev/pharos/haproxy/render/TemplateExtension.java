@@ -53,12 +53,7 @@ final class TemplateExtension extends AbstractExtension {
                 Map.entry("env", TemplateFunction.of(functions::env, "name", "otherwise")),
                 Map.entry("file", TemplateFunction.of(functions::file, "path")),
                 Map.entry("json", TemplateFunction.of(given -> readJson(given.text("text")), "text")),
-                Map.entry(
-                        "grpcCheck",
-                        TemplateFunction.of(
-                                given -> GrpcTcpCheck.lines(
-                                        given.optional("service").orElse("")),
-                                "service")));
+                Map.entry("grpcCheck", TemplateFunction.of(GrpcTcpCheck::lines, "service")));
     }
 
     @Override
@@ -156,12 +151,9 @@ final class TemplateExtension extends AbstractExtension {
 
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
-        /**
-         * Returns the lines for a backend.
-         *
-         * @param service the gRPC service to check; empty for the whole server
-         */
-        static String lines(String service) {
+        /** Returns the lines for a backend. Without a gRPC service, they check the whole server. */
+        static String lines(TemplateArguments given) {
+            String service = given.optional("service").orElse("");
             return """
                     option tcp-check
                     tcp-check connect

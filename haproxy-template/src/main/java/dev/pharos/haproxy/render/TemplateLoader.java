@@ -14,6 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -49,10 +50,7 @@ final class TemplateLoader implements Loader<String> {
     }
 
     boolean haveChanged() {
-        return read.entrySet().stream().anyMatch(one -> {
-            Stamp now = stamp(one.getKey());
-            return now == null ? one.getValue() != null : !now.equals(one.getValue());
-        });
+        return read.entrySet().stream().anyMatch(one -> !Objects.equals(stamp(one.getKey()), one.getValue()));
     }
 
     void forget() {

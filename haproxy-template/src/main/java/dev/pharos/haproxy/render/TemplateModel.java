@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -98,17 +99,16 @@ final class TemplateModel {
     }
 
     private Map<String, Object> of(ServiceInstance instance) {
+        Optional<String> target = snapshot.settings().get(TARGET);
         Map<String, Object> one = new LinkedHashMap<>();
         one.put("service", service);
         one.put("id", SettingTypes.isWord(instance.id()) ? instance.id() : SafeNames.of(instance.id()));
         one.put("name", SafeNames.of(instance.id()));
         one.put("number", numbers.getOrDefault(instance.id(), 0));
         one.put("host", instance.host());
-        one.put("port", snapshot.settings().get(TARGET).map(instance::port).orElseGet(instance::port));
+        one.put("port", target.map(instance::port).orElseGet(instance::port));
         one.put("ports", instance.ports());
-        one.put(
-                "address",
-                snapshot.settings().get(TARGET).map(instance::address).orElseGet(instance::address));
+        one.put("address", target.map(instance::address).orElseGet(instance::address));
         one.put("zone", instance.attributes().zone());
         one.put("site", instance.site());
         one.put("version", instance.attributes().version());

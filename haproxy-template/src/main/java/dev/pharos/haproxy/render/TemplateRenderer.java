@@ -35,19 +35,16 @@ import java.util.regex.Pattern;
  * <p>Not thread-safe.
  */
 public final class TemplateRenderer {
+    private static final Pattern QUOTED = Pattern.compile("\"([^\"]+)\"|\\[([^]]+)]");
+    private static final Pattern TAG = Pattern.compile("\\{[{%]");
+
     private final List<Template> templates;
     private final Map<String, String> options;
     private final TemplateLoader files = new TemplateLoader();
     private final RegistryFunctions functions;
-    private final TemplateExceptionFactory exceptionFactory = new TemplateExceptionFactory(files);
     private final InputFilter filter;
     private PebbleEngine engine;
     private Map<Bind, String> unavailable = Map.of();
-
-    /** Creates a renderer that trusts nothing in the registry. */
-    public TemplateRenderer(List<Template> templates, Map<String, String> options, Map<String, String> environment) {
-        this(templates, options, environment, InputFilter.STRICT);
-    }
 
     /**
      * Creates a renderer. Templates are loaded when they are rendered.
@@ -148,12 +145,12 @@ public final class TemplateRenderer {
         variables.put("options", options);
         variables.put("revision", snapshot.revision());
         variables.put("folder", String.valueOf(template.target().getParent()));
-        functions.setSnapshot(template);
+        functions.setTemplate(template);
         StringWriter text = new StringWriter();
         try {
             engine.getTemplate(template.name()).evaluate(text, variables);
         } catch (PebbleException failure) {
-            throw exceptionFactory.explain(template.name(), failure);
+            throw explain(template.name(), failure);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         } catch (RuntimeException | StackOverflowError bug) {
@@ -162,74 +159,57 @@ public final class TemplateRenderer {
         return TagLineTrimmer.finish(text.toString());
     }
 
-    /**
-     * Converts exceptions of the template engine into ones that show the author the line and the word with the error.
-     */
-    private static final class TemplateExceptionFactory {
-        private static final Pattern QUOTED = Pattern.compile("\"([^\"]+)\"|\\[([^]]+)]");
-        private static final Pattern TAG = Pattern.compile("\\{[{%]");
+    /** Converts an exception of the engine into one that shows the author the line and the word with the error. */
+    private TemplateException explain(String template, PebbleException failure) {
+        int line = Optional.ofNullable(failure.getLineNumber()).orElse(0);
+        String word = word(failure);
+        String file = file(Optional.ofNullable(failure.getFileName()).orElse(template), line, word);
+        String source = line == 0 ? "" : files.line(file, line);
+        TemplateException error =
+                new TemplateException(file, line, column(source, word), describeFailure(failure), source);
+        error.initCause(failure);
+        return error;
+    }
 
-        private final TemplateLoader files;
+    /** For a block that overrides another one, the engine reports the template with the original block. */
+    private String file(String named, int line, String word) {
+        return line == 0 || word.isEmpty() || files.line(named, line).contains(word)
+                ? named
+                : files.having(word, line).orElse(named);
+    }
 
-        TemplateExceptionFactory(TemplateLoader files) {
-            this.files = files;
+    private static String describeFailure(PebbleException failure) {
+        if (failure instanceof RootAttributeNotFoundException unknown) {
+            return "nothing is called \"" + unknown.getAttributeName() + "\" here";
         }
-
-        TemplateException explain(String template, PebbleException failure) {
-            int line = Optional.ofNullable(failure.getLineNumber()).orElse(0);
-            String word = word(failure);
-            String file = file(Optional.ofNullable(failure.getFileName()).orElse(template), line, word);
-            String source = line == 0 ? "" : files.line(file, line);
-            TemplateException error =
-                    new TemplateException(file, line, column(source, word), describeFailure(failure), source);
-            error.initCause(failure);
-            return error;
+        if (failure instanceof AttributeNotFoundException unknown) {
+            return "there is no \"" + unknown.getAttributeName() + "\" in it";
         }
+        return failure.getPebbleMessage();
+    }
 
-        /** For a block that overrides another one, the engine reports the template with the original block. */
-        private String file(String named, int line, String word) {
-            return line == 0 || word.isEmpty() || files.line(named, line).contains(word)
-                    ? named
-                    : files.having(word, line).orElse(named);
+    private static String word(PebbleException failure) {
+        if (failure instanceof AttributeNotFoundException unknown) {
+            return unknown.getAttributeName();
         }
+        Matcher quoted = QUOTED.matcher(String.valueOf(failure.getPebbleMessage()));
+        return quoted.find() ? Optional.ofNullable(quoted.group(1)).orElse(quoted.group(2)) : "";
+    }
 
-        private static String describeFailure(PebbleException failure) {
-            if (failure instanceof RootAttributeNotFoundException unknown) {
-                return "nothing is called \"" + unknown.getAttributeName() + "\" here";
-            }
-            if (failure instanceof AttributeNotFoundException unknown) {
-                return "there is no \"" + unknown.getAttributeName() + "\" in it";
-            }
-            return failure.getPebbleMessage();
+    /** Returns the column of the word, or else of the first tag. */
+    private static int column(String source, String word) {
+        Matcher whole =
+                Pattern.compile("(?<!\\w)" + Pattern.quote(word) + "(?!\\w)").matcher(source);
+        if (!word.isEmpty() && whole.find()) {
+            return whole.start() + 1;
         }
-
-        private static String word(PebbleException failure) {
-            if (failure instanceof AttributeNotFoundException unknown) {
-                return unknown.getAttributeName();
-            }
-            Matcher quoted = QUOTED.matcher(String.valueOf(failure.getPebbleMessage()));
-            return quoted.find() ? Optional.ofNullable(quoted.group(1)).orElse(quoted.group(2)) : "";
-        }
-
-        /** Returns the column of the word, or else of the first tag. */
-        private static int column(String source, String word) {
-            Matcher whole = Pattern.compile("(?<!\\w)" + Pattern.quote(word) + "(?!\\w)")
-                    .matcher(source);
-            if (!word.isEmpty() && whole.find()) {
-                return whole.start() + 1;
-            }
-            Matcher tag = TAG.matcher(source);
-            return tag.find() ? tag.start() + 1 : 1;
-        }
+        Matcher tag = TAG.matcher(source);
+        return tag.find() ? tag.start() + 1 : 1;
     }
 
     /** An error in a template. The message contains the position and the line. */
     public static final class TemplateException extends RuntimeException {
         private static final long serialVersionUID = 1;
-
-        private final String file;
-        private final int line;
-        private final int column;
 
         /**
          * Creates an exception for an error at a position.
@@ -239,23 +219,12 @@ public final class TemplateRenderer {
          */
         TemplateException(String file, int line, int column, String what, String source) {
             super(line == 0 ? file + ": " + what : message(file, line, column, what, source));
-            this.file = file;
-            this.line = line;
-            this.column = column;
         }
 
         private static String message(String file, int line, int column, String what, String source) {
             String pointer =
                     source.substring(0, Math.min(column - 1, source.length())).replaceAll("[^\t]", " ") + "^";
             return "%s:%d:%d: %s%n%s%n%s".formatted(file, line, column, what, source, pointer);
-        }
-
-        int line() {
-            return line;
-        }
-
-        int column() {
-            return column;
         }
     }
 }

@@ -20,13 +20,14 @@ import java.util.regex.Pattern;
 /**
  * A client for HAProxy's runtime API: the socket of a worker or of the master. Each request uses a new connection, so
  * that none is left open to a process that was replaced. Thread-safe; requests block until the response is complete.
+ * An address is the absolute path of a socket, or a host with a port.
  */
 public final class ControlSocket {
     private static final int CHUNK_BYTES = 65_536;
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration OPEN_CHECK_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** The master's response to a command for a worker that isn't running yet or any more. */
     private static final Pattern NO_WORKER = Pattern.compile("^Can't (find|connect to) the target");
@@ -49,33 +50,25 @@ public final class ControlSocket {
     private final SocketAddress address;
     private final Duration absence;
 
-    private ControlSocket(String name, SocketAddress address, Duration absence) {
+    private ControlSocket(String name, Duration absence) {
         this.name = name;
-        this.address = address;
+        this.address = parseAddress(name);
         this.absence = absence;
     }
 
-    /**
-     * Creates a client for a worker's socket, which {@code stats socket} configures. Doesn't connect yet.
-     *
-     * @param address the absolute path of a socket, or an address with a port
-     */
+    /** Creates a client for a worker's socket, which {@code stats socket} configures. Doesn't connect yet. */
     public static ControlSocket ofWorker(String address) {
-        return new ControlSocket(address, SocketAddressParser.of(address), Duration.ZERO);
+        return new ControlSocket(address, Duration.ZERO);
     }
 
-    /**
-     * Creates a client for the master's socket, the value of HAProxy's option {@code -S}. Doesn't connect yet.
-     *
-     * @param address the absolute path of a socket, or an address with a port
-     */
+    /** Creates a client for the master's socket, the value of HAProxy's option {@code -S}. Doesn't connect yet. */
     public static ControlSocket ofMaster(String address) {
-        return new ControlSocket(address, SocketAddressParser.of(address), ABSENCE_OF_MASTER);
+        return new ControlSocket(address, ABSENCE_OF_MASTER);
     }
 
     /** Returns whether the socket accepts connections now. */
     public boolean isOpen() {
-        try (SocketChannel channel = connect(LOOK)) {
+        try (SocketChannel channel = connect(OPEN_CHECK_TIMEOUT)) {
             return channel.isConnected();
         } catch (IOException failure) {
             return false;
@@ -96,7 +89,7 @@ public final class ControlSocket {
                 if (System.nanoTime() > deadline || Thread.currentThread().isInterrupted()) {
                     throw failure;
                 }
-                LockSupport.parkNanos(LOOK_EVERY_NANOS);
+                LockSupport.parkNanos(RETRY_NANOS);
             }
         }
     }
@@ -167,20 +160,16 @@ public final class ControlSocket {
     }
 
     /** Parses the address of a socket in HAProxy's notation: {@code /run/haproxy.sock} or {@code 127.0.0.1:9999}. */
-    private static final class SocketAddressParser {
-        private static final Pattern FAMILY = Pattern.compile("^(unix|ipv4|ipv6)@");
-
-        static SocketAddress of(String text) {
-            String plain = FAMILY.matcher(text).replaceFirst("");
-            if (plain.startsWith("/")) {
-                return UnixDomainSocketAddress.of(plain);
-            }
-            int colon = plain.lastIndexOf(':');
-            if (colon <= 0 || !plain.substring(colon + 1).matches("[0-9]{1,5}")) {
-                throw new IllegalArgumentException(
-                        "'" + text + "' is neither the absolute path of a socket nor an address with a port");
-            }
-            return new InetSocketAddress(plain.substring(0, colon), Integer.parseInt(plain.substring(colon + 1)));
+    private static SocketAddress parseAddress(String text) {
+        String plain = text.replaceFirst("^(unix|ipv4|ipv6)@", "");
+        if (plain.startsWith("/")) {
+            return UnixDomainSocketAddress.of(plain);
         }
+        int colon = plain.lastIndexOf(':');
+        if (colon <= 0 || !plain.substring(colon + 1).matches("[0-9]{1,5}")) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is neither the absolute path of a socket nor an address with a port");
+        }
+        return new InetSocketAddress(plain.substring(0, colon), Integer.parseInt(plain.substring(colon + 1)));
     }
 }

@@ -21,9 +21,17 @@ record HaproxyVersion(String version, Set<String> serverWords) {
             RuntimeCommand.ask("help add server"),
             RuntimeCommand.ask("add server help"));
 
-    HaproxyVersion {
-        serverWords = Set.copyOf(serverWords);
-    }
+    /** The options that 2.6 accepts (management guide, 9.3, {@code add server}). Newer versions list theirs. */
+    private static final Set<String> OF_2_6 = Set.of("""
+            agent-addr agent-check agent-inter agent-port agent-send allow-0rtt alpn addr backup
+            ca-file check check-alpn check-proto check-send-proxy check-sni check-ssl check-via-socks4
+            ciphers ciphersuites crl-file crt disabled downinter enabled error-limit fall fastinter
+            force-sslv3 force-tlsv10 force-tlsv11 force-tlsv12 force-tlsv13 id inter maxconn maxqueue
+            minconn no-ssl-reuse no-sslv3 no-tlsv10 no-tlsv11 no-tlsv12 no-tlsv13 no-tls-tickets npn
+            observe on-error on-marked-down on-marked-up pool-low-conn pool-max-conn pool-purge-delay
+            port proto proxy-v2-options rise send-proxy send-proxy-v2 send-proxy-v2-ssl
+            send-proxy-v2-ssl-cn slowstart sni source ssl ssl-max-ver ssl-min-ver tfo tls-tickets
+            track usesrc verify verifyhost weight ws""".split("\\s"));
 
     /**
      * Queries a running HAProxy.
@@ -33,8 +41,14 @@ record HaproxyVersion(String version, Set<String> serverWords) {
     static HaproxyVersion of(HaproxyWorker worker) throws IOException {
         List<String> answers = worker.ask(QUESTIONS);
         boolean takesServers = answers.get(1).contains("add server <");
-        return new HaproxyVersion(
-                find(VERSION, answers.get(0)), takesServers ? DynamicServerKeywords.of(answers.get(2)) : Set.of());
+        return new HaproxyVersion(find(VERSION, answers.get(0)), takesServers ? serverWords(answers.get(2)) : Set.of());
+    }
+
+    /** @param help the answer to {@code add server help}, which 2.6 rejects as an error */
+    private static Set<String> serverWords(String help) {
+        return help.startsWith("List of keywords supported for dynamic server")
+                ? help.lines().skip(1).map(String::strip).collect(Collectors.toUnmodifiableSet())
+                : OF_2_6;
     }
 
     /** Returns the process id in an answer to {@code show info}. */
@@ -49,36 +63,5 @@ record HaproxyVersion(String version, Set<String> serverWords) {
                     "HAProxy answered '" + info.lines().findFirst().orElse("") + "' to `show info`");
         }
         return matcher.group(1);
-    }
-
-    /**
-     * The options that HAProxy accepts for dynamic servers. Newer versions list them; for 2.6 they are copied from its
-     * manual.
-     */
-    private static final class DynamicServerKeywords {
-        private static final String HEADLINE = "List of keywords supported for dynamic server";
-
-        /** HAProxy 2.6 management guide, 9.3, {@code add server}. */
-        private static final Set<String> OF_2_6 = Set.of("""
-                agent-addr agent-check agent-inter agent-port agent-send allow-0rtt alpn addr backup
-                ca-file check check-alpn check-proto check-send-proxy check-sni check-ssl check-via-socks4
-                ciphers ciphersuites crl-file crt disabled downinter enabled error-limit fall fastinter
-                force-sslv3 force-tlsv10 force-tlsv11 force-tlsv12 force-tlsv13 id inter maxconn maxqueue
-                minconn no-ssl-reuse no-sslv3 no-tlsv10 no-tlsv11 no-tlsv12 no-tlsv13 no-tls-tickets npn
-                observe on-error on-marked-down on-marked-up pool-low-conn pool-max-conn pool-purge-delay
-                port proto proxy-v2-options rise send-proxy send-proxy-v2 send-proxy-v2-ssl
-                send-proxy-v2-ssl-cn slowstart sni source ssl ssl-max-ver ssl-min-ver tfo tls-tickets
-                track usesrc verify verifyhost weight ws""".split("\\s"));
-
-        /**
-         * Returns the supported options.
-         *
-         * @param help the answer to {@code add server help}, which 2.6 rejects as an error
-         */
-        static Set<String> of(String help) {
-            return help.startsWith(HEADLINE)
-                    ? help.lines().skip(1).map(String::strip).collect(Collectors.toUnmodifiableSet())
-                    : OF_2_6;
-        }
     }
 }

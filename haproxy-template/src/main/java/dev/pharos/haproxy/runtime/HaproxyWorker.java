@@ -57,8 +57,13 @@ public final class HaproxyWorker {
         return answers;
     }
 
+    /** Executes one command, and returns its answer. */
+    String ask(String command) throws IOException {
+        return send(List.of(prefix + command)).get(0);
+    }
+
     private List<String> send(List<String> line) throws IOException {
-        List<String> answers = ResponseSplitter.split(socket.ask(String.join(";", line), TIMEOUT));
+        List<String> answers = split(socket.ask(String.join(";", line), TIMEOUT));
         if (answers.size() != line.size()) {
             throw new IOException(socket + " gave " + answers.size() + " answers to " + line.size() + " commands");
         }
@@ -70,7 +75,7 @@ public final class HaproxyWorker {
      *
      * @throws IOException if HAProxy doesn't answer; some of the commands may have been executed
      */
-    Optional<String> tell(List<RuntimeCommand> commands) throws IOException {
+    Optional<String> execute(List<RuntimeCommand> commands) throws IOException {
         List<String> answers = ask(commands);
         for (int each = 0; each < answers.size(); each++) {
             Optional<String> fault = commands.get(each).fault(answers.get(each));
@@ -87,23 +92,21 @@ public final class HaproxyWorker {
     }
 
     /** Splits the response to a line with several commands. Each answer ends with an empty line, and contains none. */
-    private static final class ResponseSplitter {
-        static List<String> split(String text) {
-            List<String> answers = new ArrayList<>();
-            int start = 0;
-            int at = 0;
-            while (at < text.length()) {
-                int end = text.indexOf('\n', at);
-                if (end == at) {
-                    answers.add(text.substring(start, at).stripTrailing());
-                    start = at + 1;
-                }
-                at = end < 0 ? text.length() : end + 1;
+    private static List<String> split(String text) {
+        List<String> answers = new ArrayList<>();
+        int start = 0;
+        int at = 0;
+        while (at < text.length()) {
+            int end = text.indexOf('\n', at);
+            if (end == at) {
+                answers.add(text.substring(start, at).stripTrailing());
+                start = at + 1;
             }
-            if (start < text.length()) {
-                answers.add(text.substring(start).stripTrailing());
-            }
-            return answers;
+            at = end < 0 ? text.length() : end + 1;
         }
+        if (start < text.length()) {
+            answers.add(text.substring(start).stripTrailing());
+        }
+        return answers;
     }
 }

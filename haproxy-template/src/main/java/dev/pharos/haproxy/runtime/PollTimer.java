@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The interval and the deadline of a polling loop. */
 final class PollTimer {
-    private static final long LOOK_EVERY_MILLIS = 10;
+    private static final long INTERVAL_MILLIS = 10;
 
     private final long deadline;
 
@@ -16,11 +16,11 @@ final class PollTimer {
     }
 
     /** Sleeps until the next poll; throws after the deadline. */
-    void pause(String complaint) throws IOException, InterruptedException {
+    void pause(String timeoutMessage) throws IOException, InterruptedException {
         if (isOver()) {
-            throw new SocketTimeoutException(complaint);
+            throw new SocketTimeoutException(timeoutMessage);
         }
-        TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
     }
 
     /** Ignores a temporary failure; throws it after the deadline. */

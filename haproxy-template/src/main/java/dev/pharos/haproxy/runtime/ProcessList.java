@@ -18,11 +18,6 @@ public record ProcessList(long master, int reloads, int failed, List<Long> worke
     private static final Pattern MASTER = Pattern.compile("(?m)^([0-9]+) +master +([0-9]+)(?: +\\[failed: ([0-9]+)])?");
     private static final Pattern WORKER = Pattern.compile("(?m)^([0-9]+) +worker ");
 
-    public ProcessList {
-        workers = List.copyOf(workers);
-        leaving = List.copyOf(leaving);
-    }
-
     /**
      * Parses an answer.
      *

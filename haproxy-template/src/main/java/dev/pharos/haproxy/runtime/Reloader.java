@@ -30,15 +30,9 @@ public interface Reloader {
         return new MasterReloader(master);
     }
 
-    /** Reloads with a signal to the master whose process id is in this file. */
-    static Reloader withSignal(Path pidFile) {
-        return new CommandReloader(() -> List.of("kill", "-USR2", CommandReloader.processIn(pidFile)));
-    }
-
     /** Reloads with a command, such as {@code systemctl reload haproxy}. Its exit code shows a failure. */
     static Reloader withCommand(List<String> command) {
-        List<String> words = List.copyOf(command);
-        return new CommandReloader(() -> words);
+        return new CommandReloader(List.copyOf(command));
     }
 
     /**
@@ -46,15 +40,9 @@ public interface Reloader {
      * versions answer when the reload has finished. Both count their reloads and failures, which shows when it has
      * finished and whether it succeeded.
      */
-    final class MasterReloader implements Reloader {
+    record MasterReloader(ControlSocket master) implements Reloader {
         private static final String FAILED = "Success=0";
         private static final Duration ANSWER = Duration.ofSeconds(5);
-
-        private final ControlSocket master;
-
-        MasterReloader(ControlSocket master) {
-            this.master = master;
-        }
 
         @Override
         public long reload(HaproxyWorker worker, Duration timeout) throws IOException, InterruptedException {
@@ -131,27 +119,13 @@ public interface Reloader {
      * Reloads HAProxy with an external command. The command may return before the reload has finished. Success shows
      * only in the process id, which changes; a failure shows only as a timeout.
      */
-    final class CommandReloader implements Reloader {
-        private final CommandSupplier supplier;
-
-        /** Creates the command for each reload. */
-        interface CommandSupplier {
-            List<String> words() throws IOException;
-        }
-
-        CommandReloader(CommandSupplier supplier) {
-            this.supplier = supplier;
-        }
-
-        static String processIn(Path file) throws IOException {
-            return Files.readString(file).strip();
-        }
+    record CommandReloader(List<String> command) implements Reloader {
 
         @Override
         public long reload(HaproxyWorker worker, Duration timeout) throws IOException, InterruptedException {
             long before = process(worker);
             PollTimer timer = new PollTimer(timeout);
-            run(supplier.words(), timeout);
+            run(timeout);
             while (true) {
                 try {
                     long now = process(worker);
@@ -166,27 +140,26 @@ public interface Reloader {
         }
 
         private static long process(HaproxyWorker worker) throws IOException {
-            return HaproxyVersion.process(
-                    worker.ask(List.of(RuntimeCommand.ask("show info"))).get(0));
+            return HaproxyVersion.process(worker.ask("show info"));
         }
 
-        private static void run(List<String> command, Duration timeout) throws IOException, InterruptedException {
-            Path said = Files.createTempFile("reload", ".txt");
+        private void run(Duration timeout) throws IOException, InterruptedException {
+            Path output = Files.createTempFile("reload", ".txt");
             try {
                 Process process = new ProcessBuilder(command)
                         .redirectErrorStream(true)
-                        .redirectOutput(said.toFile())
+                        .redirectOutput(output.toFile())
                         .start();
                 if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                     process.destroyForcibly();
                     throw new IOException(command + " did not end within " + timeout);
                 }
                 if (process.exitValue() != 0) {
-                    String text = new String(Files.readAllBytes(said), StandardCharsets.UTF_8).strip();
+                    String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8).strip();
                     throw new IOException(command + " failed with " + process.exitValue() + ": " + text);
                 }
             } finally {
-                Files.deleteIfExists(said);
+                Files.deleteIfExists(output);
             }
         }
     }

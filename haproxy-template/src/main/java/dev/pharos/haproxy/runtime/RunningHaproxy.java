@@ -1,14 +1,16 @@
 package dev.pharos.haproxy.runtime;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.haproxy.config.BackendSection;
 import dev.pharos.haproxy.config.ConfigDiff;
 import dev.pharos.haproxy.config.HaproxyConfig;
 import dev.pharos.haproxy.config.ServerChange;
 import dev.pharos.haproxy.config.ServerLine;
-import dev.pharos.haproxy.runtime.DrainingServer.AfterDrain;
 import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult.Method;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions.ServerUpdates;
 import dev.pharos.haproxy.runtime.UpdatePlan.ServerUpdate;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -22,9 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -40,7 +42,15 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Limits.</b> Only the address, state and weight of servers are verified, because HAProxy reports nothing else.
  * If another program reloads HAProxy at the same time, changes by commands may be lost; {@link #drift} detects that.
  *
- * <p>Thread-safe; updates run one after the other and block their callers.
+ * <pre>
+ *   only servers differ --commands--&gt; accepted and verified? --yes--&gt; done
+ *                                        |no
+ *   anything else differs ----------&gt; one reload --&gt; done, or an error
+ * </pre>
+ *
+ * <p>Commands are preferred, because each reload leaves an old process until its last connection ends. Thread-safe;
+ * updates run one after the other and block their callers. A background thread deletes removed servers when their last
+ * sessions have ended.
  *
  * <pre>{@code
  * try (RunningHaproxy haproxy = RunningHaproxy.open(RunningHaproxyOptions.master("/run/haproxy-master.sock"))) {
@@ -50,14 +60,27 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  */
-public final class RunningHaproxy implements AutoCloseable {
-    private static final long LOOK_EVERY_MILLIS = 50;
+public final class RunningHaproxy implements SyncTarget {
+    private static final Logger LOG = System.getLogger(RunningHaproxy.class.getName());
+    private static final long DRAIN_CHECK_MILLIS = 50;
+    private static final Duration RELOAD_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_REASONS = 5;
+    private static final List<RuntimeCommand> STATUS_COMMANDS =
+            List.of(RuntimeCommand.ask("show info"), RuntimeCommand.ask("show servers state"));
+
+    /** For more backends than this, one query for all servers is cheaper than one for each backend. */
+    private static final int MAX_BACKENDS = 20;
 
     private final RunningHaproxyOptions options;
+    private final HaproxyWorker worker;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(new ThreadFactoryBuilder()
+            .setNameFormat("pharos-haproxy-departures")
+            .setDaemon(true)
+            .build());
+
+    @GuardedBy("this")
     private final ServerDrainer drainer;
-    private final PlanExecutor planExecutor;
-    private final ScheduledExecutorService looks;
 
     /**
      * The version and features of HAProxy. They are queried on first use, and again after each reload, which may start
@@ -67,29 +90,19 @@ public final class RunningHaproxy implements AutoCloseable {
 
     private RunningHaproxy(RunningHaproxyOptions options) {
         this.options = options;
-        this.drainer = new ServerDrainer(options.worker(), options.drainTime());
-        this.planExecutor = new PlanExecutor(options.worker(), drainer);
-        this.looks = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "pharos-haproxy-departures");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.worker = options.worker();
+        this.drainer = new ServerDrainer(worker, options.drainTime());
     }
 
     /** Creates the object and its background thread. HAProxy doesn't have to run yet. */
     public static RunningHaproxy open(RunningHaproxyOptions options) {
         RunningHaproxy proxy = new RunningHaproxy(options);
-        Future<?> unused = proxy.looks.scheduleWithFixedDelay(
-                proxy::deleteIdle, LOOK_EVERY_MILLIS, LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        Future<?> unused = proxy.timer.scheduleWithFixedDelay(
+                proxy::deleteIdle, DRAIN_CHECK_MILLIS, DRAIN_CHECK_MILLIS, TimeUnit.MILLISECONDS);
         return proxy;
     }
 
-    /**
-     * Computes the commands that lead from one configuration to the other, or the reasons for a reload. Changes
-     * nothing.
-     *
-     * @param running the configuration that was applied last
-     */
+    @Override
     public UpdatePlan plan(String running, String wanted) {
         ConfigDiff diff = ConfigDiff.between(running, wanted);
         if (!diff.elsewhere().isEmpty()) {
@@ -112,7 +125,7 @@ public final class RunningHaproxy implements AutoCloseable {
         }
         HaproxyVersion known = version;
         if (known == null) {
-            known = HaproxyVersion.of(options.worker());
+            known = HaproxyVersion.of(worker);
             version = known;
         }
         return new UpdatePlanner(known.serverWords());
@@ -123,6 +136,7 @@ public final class RunningHaproxy implements AutoCloseable {
      *
      * @param plan a plan whose wanted text is already in HAProxy's configuration file, because a reload reads it
      */
+    @Override
     public synchronized ApplyResult apply(UpdatePlan plan) throws InterruptedException {
         long start = System.nanoTime();
         if (plan.isEmpty()) {
@@ -133,7 +147,7 @@ public final class RunningHaproxy implements AutoCloseable {
             return new ApplyResult(Method.COMMANDS, plan.steps().size(), reasons, List.of(), since(start));
         }
         try {
-            List<String> troubles = reload(plan.wanted());
+            List<String> troubles = reload(HaproxyConfig.of(plan.wanted()));
             return new ApplyResult(Method.RELOADED, 0, reasons, troubles, since(start));
         } catch (IOException refused) {
             return new ApplyResult(Method.FAILED, 0, reasons, List.of(reason(refused)), since(start));
@@ -141,30 +155,138 @@ public final class RunningHaproxy implements AutoCloseable {
     }
 
     /** Executes the commands of a plan. Returns why HAProxy has to reload instead; empty if they succeeded. */
+    @GuardedBy("this")
     private List<String> executePlan(UpdatePlan plan) {
-        UpdatePlan now = plan(
-                plan.wanted(),
-                plan.steps().stream()
-                        .map(ServerUpdate::change)
-                        .map(drainer::amend)
-                        .toList());
+        List<ServerChange> changes = new ArrayList<>();
+        for (ServerUpdate update : plan.steps()) {
+            changes.add(drainer.amend(update.change()));
+        }
+        UpdatePlan now = plan(plan.wanted(), changes);
         if (now.isReload()) {
             return now.reasons();
         }
         try {
-            return planExecutor.carryOut(now.steps()).stream().toList();
+            return executeSteps(now.steps()).stream().toList();
         } catch (IOException failure) {
             return List.of(reason(failure));
         }
     }
 
-    private List<String> reload(String wanted) throws IOException, InterruptedException {
-        HaproxyConfig text = HaproxyConfig.of(wanted);
-        Reload reload = new Reload(options.worker(), options.reloader(), options.reloadTimeout());
-        DriftDetector detector = new DriftDetector(reload.run(text));
+    /**
+     * Executes the updates and verifies them. Returns why HAProxy has to reload instead; empty if everything
+     * succeeded.
+     *
+     * @throws IOException if HAProxy doesn't answer
+     */
+    @GuardedBy("this")
+    private Optional<String> executeSteps(List<ServerUpdate> steps) throws IOException {
+        // Servers are added before others are removed, so that a backend is never empty.
+        List<RuntimeCommand> commands = Stream.concat(
+                        steps.stream().filter(update -> !stopsNewSessions(update)),
+                        steps.stream().filter(RunningHaproxy::stopsNewSessions))
+                .flatMap(update -> update.commands().stream())
+                .toList();
+        Optional<String> fault = worker.execute(commands);
+        if (fault.isPresent()) {
+            return fault;
+        }
+        long now = System.nanoTime();
+        for (ServerUpdate update : steps) {
+            drainer.onChanged(update.change(), now);
+        }
+        return difference(steps);
+    }
+
+    /** Returns whether the server gets no new sessions after this update. */
+    private static boolean stopsNewSessions(ServerUpdate update) {
+        return update.change()
+                .after()
+                .filter(server -> !server.isDisabled() && !server.weight().equals("0"))
+                .isEmpty();
+    }
+
+    private Optional<String> difference(List<ServerUpdate> steps) throws IOException {
+        DriftDetector detector = new DriftDetector(states(steps));
+        return steps.stream()
+                .map(ServerUpdate::change)
+                .flatMap(change -> change
+                        .after()
+                        .map(wanted -> detector.difference(change.server(), wanted))
+                        .orElseGet(() -> detector.surplus(change.server()))
+                        .stream())
+                .findFirst();
+    }
+
+    private List<ServerState> states(List<ServerUpdate> steps) throws IOException {
+        List<RuntimeCommand> questions = steps.stream()
+                .map(update -> update.change().backend().name())
+                .distinct()
+                .map(backend -> RuntimeCommand.ask("show servers state " + backend))
+                .toList();
+        boolean isAll = questions.size() > MAX_BACKENDS;
+        List<ServerState> states = new ArrayList<>();
+        for (String answer : worker.ask(isAll ? List.of(RuntimeCommand.ask("show servers state")) : questions)) {
+            states.addAll(ServerState.parseAll(answer));
+        }
+        return states;
+    }
+
+    /**
+     * Tells the new process which servers are down, reloads HAProxy, and returns what differs afterwards.
+     *
+     * @throws IOException with the reason, if the old process continues or no process runs
+     */
+    @GuardedBy("this")
+    private List<String> reload(HaproxyConfig wanted) throws IOException, InterruptedException {
+        Optional<ServerStateFile> stateFile = ServerStateFile.of(wanted);
+        stateFile.ifPresent(file -> saveServerState(file, wanted));
+        List<ServerState> states;
+        try {
+            states = statesOf(options.reloader().reload(worker, RELOAD_TIMEOUT));
+        } finally {
+            stateFile.ifPresent(RunningHaproxy::clearServerState);
+        }
         version = null;
         drainer.clear();
-        return first(detector.differences(text.backends()));
+        return first(new DriftDetector(states).differences(wanted.backends()));
+    }
+
+    /** The old process may still answer for a moment. */
+    private List<ServerState> statesOf(long process) throws IOException, InterruptedException {
+        PollTimer handOver = new PollTimer(HAND_OVER_TIMEOUT);
+        while (true) {
+            List<String> answers = worker.ask(STATUS_COMMANDS);
+            if (HaproxyVersion.process(answers.get(0)) == process) {
+                return ServerState.parseAll(answers.get(1));
+            }
+            handOver.pause("the new process of HAProxy takes no commands");
+        }
+    }
+
+    /**
+     * A failure doesn't prevent the reload: without the file, dead servers only get requests until their first
+     * health check.
+     */
+    private void saveServerState(ServerStateFile file, HaproxyConfig wanted) {
+        try {
+            file.write(wanted, ServerState.parseAll(worker.ask(STATUS_COMMANDS).get(1)));
+        } catch (IOException unwritten) {
+            LOG.log(
+                    Level.WARNING,
+                    "HAProxy reloads without knowing which servers are dead: {0}",
+                    unwritten.getMessage());
+        }
+    }
+
+    private static void clearServerState(ServerStateFile file) {
+        try {
+            file.clear();
+        } catch (IOException unwritten) {
+            LOG.log(
+                    Level.WARNING,
+                    "the file of server states is out of date and stays so: {0}",
+                    unwritten.getMessage());
+        }
     }
 
     /**
@@ -180,16 +302,23 @@ public final class RunningHaproxy implements AutoCloseable {
         }
     }
 
-    /** Returns the differences between the running HAProxy and the configuration; empty if there are none. */
+    @Override
     public synchronized List<String> drift(String wanted) {
         try {
-            String states = options.worker()
-                    .ask(List.of(RuntimeCommand.ask("show servers state")))
-                    .get(0);
-            return new DriftDetector(ServerStateParser.parse(states))
+            return new DriftDetector(ServerState.parseAll(worker.ask("show servers state")))
                     .differences(HaproxyConfig.of(wanted).backends());
         } catch (IOException failure) {
             return List.of(reason(failure));
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        try {
+            worker.ask("show info");
+            return true;
+        } catch (IOException failure) {
+            return false;
         }
     }
 
@@ -219,7 +348,7 @@ public final class RunningHaproxy implements AutoCloseable {
      */
     @Override
     public void close() {
-        looks.shutdownNow();
+        timer.shutdownNow();
     }
 
     /**
@@ -253,168 +382,11 @@ public final class RunningHaproxy implements AutoCloseable {
         }
     }
 
-    /** Changes servers of a running HAProxy with commands, and verifies the result. Guarded by its owner. */
-    private static final class PlanExecutor {
-        /** For more backends than this, one query for all servers is cheaper than one for each backend. */
-        private static final int MAX_BACKENDS = 20;
-
-        private final HaproxyWorker worker;
-        private final ServerDrainer drainer;
-
-        PlanExecutor(HaproxyWorker worker, ServerDrainer drainer) {
-            this.worker = worker;
-            this.drainer = drainer;
-        }
-
-        /**
-         * Executes the updates and verifies them. Returns why HAProxy has to reload instead; empty if everything
-         * succeeded.
-         *
-         * @throws IOException if HAProxy doesn't answer
-         */
-        Optional<String> carryOut(List<ServerUpdate> steps) throws IOException {
-            // Servers are added before others are removed, so that a backend is never empty.
-            List<RuntimeCommand> commands = Stream.concat(
-                            steps.stream().filter(update -> !stopsNewSessions(update)),
-                            steps.stream().filter(PlanExecutor::stopsNewSessions))
-                    .flatMap(update -> update.commands().stream())
-                    .toList();
-            Optional<String> fault = worker.tell(commands);
-            if (fault.isPresent()) {
-                return fault;
-            }
-            long now = System.nanoTime();
-            steps.forEach(update -> startDraining(update.change(), now));
-            return difference(steps);
-        }
-
-        /** Returns whether the server gets no new sessions after this update. */
-        private static boolean stopsNewSessions(ServerUpdate update) {
-            return update.change()
-                    .after()
-                    .filter(server -> !server.isDisabled() && !server.weight().equals("0"))
-                    .isEmpty();
-        }
-
-        private void startDraining(ServerChange change, long now) {
-            drainer.stop(change.server());
-            change.before().filter(server -> !server.isDisabled()).ifPresent(before -> {
-                if (change.after().isEmpty()) {
-                    drainer.begin(change.server(), before, AfterDrain.DELETED, now);
-                } else if (change.after().get().isDisabled()) {
-                    drainer.begin(change.server(), before, AfterDrain.KEPT, now);
-                }
-            });
-        }
-
-        private Optional<String> difference(List<ServerUpdate> steps) throws IOException {
-            DriftDetector detector = new DriftDetector(states(steps));
-            return steps.stream()
-                    .map(ServerUpdate::change)
-                    .flatMap(change -> change
-                            .after()
-                            .map(wanted -> detector.difference(change.server(), wanted))
-                            .orElseGet(() -> detector.surplus(change.server()))
-                            .stream())
-                    .findFirst();
-        }
-
-        private List<ServerState> states(List<ServerUpdate> steps) throws IOException {
-            List<RuntimeCommand> questions = steps.stream()
-                    .map(update -> update.change().backend().name())
-                    .distinct()
-                    .map(backend -> RuntimeCommand.ask("show servers state " + backend))
-                    .toList();
-            boolean isAll = questions.size() > MAX_BACKENDS;
-            List<ServerState> states = new ArrayList<>();
-            for (String answer : worker.ask(isAll ? List.of(RuntimeCommand.ask("show servers state")) : questions)) {
-                states.addAll(ServerStateParser.parse(answer));
-            }
-            return states;
-        }
-    }
-
-    /** One reload: it passes on which servers are down, reloads HAProxy, and reads the servers of the new process. */
-    private static final class Reload {
-        private static final Logger LOG = System.getLogger(Reload.class.getName());
-        private static final Duration HAND_OVER = Duration.ofSeconds(10);
-        private static final List<RuntimeCommand> STATUS_COMMANDS =
-                List.of(RuntimeCommand.ask("show info"), RuntimeCommand.ask("show servers state"));
-
-        private final HaproxyWorker worker;
-        private final Reloader reloader;
-        private final Duration timeout;
-
-        public Reload(HaproxyWorker worker, Reloader reloader, Duration timeout) {
-            this.worker = worker;
-            this.reloader = reloader;
-            this.timeout = timeout;
-        }
-
-        /**
-         * Reloads HAProxy, and returns the servers of the new process. Blocks until it answers.
-         *
-         * @param wanted the configuration that is on disk
-         * @throws IOException with the reason, if the old process continues or no process runs
-         */
-        public List<ServerState> run(HaproxyConfig wanted) throws IOException, InterruptedException {
-            Optional<ServerStateFile> stateFile = ServerStateFile.of(wanted);
-            stateFile.ifPresent(file -> saveServerState(file, wanted));
-            try {
-                return statesOf(reloader.reload(worker, timeout));
-            } finally {
-                stateFile.ifPresent(Reload::forget);
-            }
-        }
-
-        /** The old process may still answer for a moment. */
-        private List<ServerState> statesOf(long process) throws IOException, InterruptedException {
-            PollTimer timer = new PollTimer(HAND_OVER);
-            while (true) {
-                List<String> answers = worker.ask(STATUS_COMMANDS);
-                if (HaproxyVersion.process(answers.get(0)) == process) {
-                    return ServerStateParser.parse(answers.get(1));
-                }
-                timer.pause("the new process of HAProxy takes no commands");
-            }
-        }
-
-        /**
-         * A failure doesn't prevent the reload: without the file, dead servers only get requests until their first
-         * health check.
-         */
-        private void saveServerState(ServerStateFile file, HaproxyConfig wanted) {
-            try {
-                file.write(
-                        wanted,
-                        ServerStateParser.parse(worker.ask(STATUS_COMMANDS).get(1)));
-            } catch (IOException unwritten) {
-                LOG.log(
-                        Level.WARNING,
-                        "HAProxy reloads without knowing which servers are dead: {0}",
-                        unwritten.getMessage());
-            }
-        }
-
-        private static void forget(ServerStateFile file) {
-            try {
-                file.clear();
-            } catch (IOException unwritten) {
-                LOG.log(
-                        Level.WARNING,
-                        "the file of server states is out of date and stays so: {0}",
-                        unwritten.getMessage());
-            }
-        }
-    }
-
     /**
      * Drains removed servers, and deletes them when they are idle. Sessions that last longer than the drain time are
-     * closed. Guarded by its owner, which passes the time in.
+     * closed. Not thread-safe; the caller passes the time in.
      */
     private static final class ServerDrainer {
-        private static final Logger LOG = System.getLogger(ServerDrainer.class.getName());
-
         /** Idle connections also prevent a deletion, and HAProxy closes them gradually. */
         private static final long TIMEOUT_AFTER_CUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -423,79 +395,106 @@ public final class RunningHaproxy implements AutoCloseable {
 
         private final HaproxyWorker worker;
         private final long drainNanos;
-        private final Map<String, DrainingServer> going = new LinkedHashMap<>();
+        private final Map<String, DrainingServer> draining = new LinkedHashMap<>();
 
         ServerDrainer(HaproxyWorker worker, Duration drainTime) {
             this.worker = worker;
             this.drainNanos = drainTime.toNanos();
         }
 
-        /** Starts to drain a server that is already in maintenance. */
-        void begin(String server, ServerLine line, AfterDrain drain, long now) {
-            going.put(server, new DrainingServer(server, line, drain, now));
+        /** Starts to drain a server that commands have put into maintenance, or stops if it is used again. */
+        void onChanged(ServerChange change, long now) {
+            String name = change.server();
+            draining.remove(name);
+            Optional<ServerLine> before = change.before().filter(server -> !server.isDisabled());
+            if (before.isPresent() && change.after().map(ServerLine::isDisabled).orElse(true)) {
+                boolean isKept = change.after().isPresent();
+                draining.put(name, new DrainingServer(name, before.get(), isKept, now));
+            }
         }
 
         /** Turns the addition of a server that is still draining into a change, because HAProxy still has it. */
         ServerChange amend(ServerChange change) {
-            DrainingServer drainingServer = going.get(change.server());
-            return drainingServer == null || change.before().isPresent()
+            DrainingServer server = draining.get(change.server());
+            return server == null || change.before().isPresent()
                     ? change
-                    : new ServerChange(
-                            change.backend(), Optional.of(drainingServer.line().disabled()), change.after());
-        }
-
-        /** Stops draining a server that is used again. */
-        void stop(String server) {
-            going.remove(server);
+                    : new ServerChange(change.backend(), Optional.of(server.line.disabled()), change.after());
         }
 
         /** Forgets all servers. The new process doesn't have them after a reload. */
         void clear() {
-            going.clear();
+            draining.clear();
         }
 
         /** Deletes idle servers, and closes the sessions of those whose drain time is over. */
         void checkDrained(long now) throws IOException {
-            List<DrainingServer> due = going.values().stream()
-                    .filter(drainingServer -> drainingServer.isDue(now))
+            List<DrainingServer> due = draining.values().stream()
+                    .filter(server -> server.isDue(now))
                     .limit(MAX_AT_ONCE)
                     .toList();
             List<DrainingServer> late = due.stream()
-                    .filter(drainingServer -> drainingServer.isOlderThan(drainNanos, now))
+                    .filter(server -> server.isOlderThan(drainNanos, now))
                     .toList();
             sendToEach(late, ServerCommands::cutOff);
-            late.stream()
-                    .filter(drainingServer -> drainingServer.drain() == AfterDrain.KEPT)
-                    .forEach(drainingServer -> going.remove(drainingServer.server()));
+            late.stream().filter(server -> server.isKept).forEach(server -> draining.remove(server.name));
 
-            List<DrainingServer> idle = due.stream()
-                    .filter(drainingServer -> drainingServer.drain() == AfterDrain.DELETED)
-                    .toList();
+            List<DrainingServer> idle =
+                    due.stream().filter(server -> !server.isKept).toList();
             List<String> answers = sendToEach(idle, ServerCommands::delete);
-            due.forEach(drainingServer -> drainingServer.postponeCheck(now));
+            due.forEach(server -> server.postponeCheck(now));
             for (int each = 0; each < idle.size(); each++) {
                 handleDeleteResponse(idle.get(each), answers.get(each), now);
             }
         }
 
-        private List<String> sendToEach(List<DrainingServer> departures, Function<String, RuntimeCommand> command)
+        private List<String> sendToEach(List<DrainingServer> servers, Function<String, RuntimeCommand> command)
                 throws IOException {
-            return worker.ask(departures.stream()
-                    .map(drainingServer -> command.apply(drainingServer.server()))
-                    .toList());
+            return worker.ask(
+                    servers.stream().map(server -> command.apply(server.name)).toList());
         }
 
-        private void handleDeleteResponse(DrainingServer drainingServer, String answer, long now) {
+        private void handleDeleteResponse(DrainingServer server, String answer, long now) {
             if (answer.contains("Server deleted") || answer.contains("No such server")) {
-                going.remove(drainingServer.server());
-            } else if (drainingServer.isOlderThan(drainNanos + TIMEOUT_AFTER_CUT_NANOS, now)) {
-                LOG.log(
-                        Level.WARNING,
-                        "{0} stays in maintenance until the next reload: {1}",
-                        drainingServer.server(),
-                        answer);
-                going.remove(drainingServer.server());
+                draining.remove(server.name);
+            } else if (server.isOlderThan(drainNanos + TIMEOUT_AFTER_CUT_NANOS, now)) {
+                LOG.log(Level.WARNING, "{0} stays in maintenance until the next reload: {1}", server.name, answer);
+                draining.remove(server.name);
             }
+        }
+    }
+
+    /** A server that gets no new sessions and is waiting for the old ones to end. */
+    private static final class DrainingServer {
+        final String name;
+
+        /** The server as it was configured before. */
+        final ServerLine line;
+
+        /** Whether it stays in maintenance afterwards, as a spare slot. Otherwise it is deleted. */
+        final boolean isKept;
+
+        private final long began;
+        private final ExponentialBackoff backoff = new ExponentialBackoff(Duration.ofMillis(50), Duration.ofSeconds(2));
+        private long nextCheck;
+
+        DrainingServer(String name, ServerLine line, boolean isKept, long now) {
+            this.name = name;
+            this.line = line;
+            this.isKept = isKept;
+            this.began = now;
+            postponeCheck(now);
+        }
+
+        boolean isDue(long now) {
+            return now - nextCheck >= 0;
+        }
+
+        boolean isOlderThan(long nanos, long now) {
+            return now - began > nanos;
+        }
+
+        void postponeCheck(long now) {
+            nextCheck = now + backoff.nextDelay().toNanos();
         }
     }
 
@@ -579,15 +578,9 @@ public final class RunningHaproxy implements AutoCloseable {
      * <p>For HAProxy, the file has priority over the configuration, even for ports and weights. So it contains only
      * dead servers, with the addresses of the new configuration, and it is emptied after the reload.
      */
-    private static final class ServerStateFile {
-        private final Path file;
-
-        private ServerStateFile(Path file) {
-            this.file = file;
-        }
-
+    private record ServerStateFile(Path file) {
         /** Returns the file that a configuration names; empty if it names none. */
-        public static Optional<ServerStateFile> of(HaproxyConfig config) {
+        static Optional<ServerStateFile> of(HaproxyConfig config) {
             Optional<Path> base = config.setting("global", "server-state-base").map(Path::of);
             return config.setting("global", "server-state-file")
                     .map(name -> base.map(folder -> folder.resolve(name)).orElse(Path.of(name)))
@@ -596,10 +589,10 @@ public final class RunningHaproxy implements AutoCloseable {
         }
 
         /** Writes the servers that are down and have the same address in the new configuration. */
-        public void write(HaproxyConfig wanted, List<ServerState> states) throws IOException {
+        void write(HaproxyConfig wanted, List<ServerState> states) throws IOException {
             Map<String, ServerState> dead = new HashMap<>();
             states.stream().filter(ServerState::isDown).forEach(state -> dead.put(state.server(), state));
-            StringBuilder text = new StringBuilder(ServerStateParser.EMPTY);
+            StringBuilder text = new StringBuilder(ServerState.EMPTY_FILE);
             for (BackendSection backend : dead.isEmpty() ? List.<BackendSection>of() : wanted.backends()) {
                 for (ServerLine server : backend.servers()) {
                     ServerState state = dead.get(backend.name() + "/" + server.name());
@@ -632,8 +625,8 @@ public final class RunningHaproxy implements AutoCloseable {
         }
 
         /** Empties the file. It isn't deleted, because HAProxy warns if it is missing. */
-        public void clear() throws IOException {
-            Files.writeString(file, ServerStateParser.EMPTY);
+        void clear() throws IOException {
+            Files.writeString(file, ServerState.EMPTY_FILE);
         }
     }
 }

@@ -8,13 +8,11 @@ import java.time.Duration;
  * @param worker the process that receives commands
  * @param reloader how HAProxy is told to reload
  * @param drainTime how long the sessions of a removed server may continue before they are closed
- * @param reloadTimeout after which time a reload counts as failed
  * @param updates whether servers are added and removed without a reload
  */
 public record RunningHaproxyOptions(
-        HaproxyWorker worker, Reloader reloader, Duration drainTime, Duration reloadTimeout, ServerUpdates updates) {
+        HaproxyWorker worker, Reloader reloader, Duration drainTime, ServerUpdates updates) {
     private static final Duration DRAIN_TIME = Duration.ofSeconds(30);
-    private static final Duration RELOAD_TIMEOUT = Duration.ofMinutes(1);
 
     /** Whether servers are added and deleted at runtime. */
     public enum ServerUpdates {
@@ -41,14 +39,14 @@ public record RunningHaproxyOptions(
     }
 
     private static RunningHaproxyOptions of(HaproxyWorker worker, Reloader reloader) {
-        return new RunningHaproxyOptions(worker, reloader, DRAIN_TIME, RELOAD_TIMEOUT, ServerUpdates.DYNAMIC);
+        return new RunningHaproxyOptions(worker, reloader, DRAIN_TIME, ServerUpdates.DYNAMIC);
     }
 
     public RunningHaproxyOptions withDrainTime(Duration other) {
-        return new RunningHaproxyOptions(worker, reloader, other, reloadTimeout, updates);
+        return new RunningHaproxyOptions(worker, reloader, other, updates);
     }
 
     public RunningHaproxyOptions withServers(ServerUpdates other) {
-        return new RunningHaproxyOptions(worker, reloader, drainTime, reloadTimeout, other);
+        return new RunningHaproxyOptions(worker, reloader, drainTime, other);
     }
 }

@@ -17,14 +17,10 @@ public record RuntimeCommand(String text, ExpectedResponse expected) {
         DELETED("Server deleted"),
         ADDRESSED("changed|no need to change");
 
-        private final String sign;
+        private final Pattern sign;
 
         ExpectedResponse(String sign) {
-            this.sign = sign;
-        }
-
-        boolean isIn(String answer) {
-            return Pattern.compile(sign).matcher(answer).find();
+            this.sign = Pattern.compile(sign);
         }
     }
 
@@ -34,11 +30,11 @@ public record RuntimeCommand(String text, ExpectedResponse expected) {
 
     /** Describes the error if this isn't the expected answer. */
     Optional<String> fault(String answer) {
-        if (expected.isIn(answer)) {
+        if (expected.sign.matcher(answer).find()) {
             return Optional.empty();
         }
-        String said =
+        String shown =
                 answer.isEmpty() ? "nothing" : "'" + answer.lines().findFirst().orElse("") + "'";
-        return Optional.of("HAProxy answered " + said + " to `" + text + "`");
+        return Optional.of("HAProxy answered " + shown + " to `" + text + "`");
     }
 }

@@ -1,22 +1,44 @@
 package dev.pharos.haproxy.runtime;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** The current state of a server: a line of {@code show servers state}. Immutable. */
-final class ServerState {
+record ServerState(Map<String, Integer> columns, List<String> fields) {
     private static final String FAILED = "2";
     private static final int FORCED_MAINTENANCE = 0x01;
     private static final int FORCED_DRAIN = 0x08;
 
-    private final Map<String, Integer> columns;
-    private final List<String> fields;
+    /** The columns of a server state file, in the required order. */
+    private static final String COLUMNS = "# be_id be_name srv_id srv_name srv_addr srv_op_state srv_admin_state"
+            + " srv_uweight srv_iweight srv_time_since_last_change srv_check_status srv_check_result srv_check_health"
+            + " srv_check_state srv_agent_state bk_f_forced_id srv_f_forced_id srv_fqdn srv_port srvrecord srv_use_ssl"
+            + " srv_check_port srv_check_addr srv_agent_addr srv_agent_port";
 
-    ServerState(Map<String, Integer> columns, List<String> fields) {
-        this.columns = columns;
-        this.fields = fields;
+    /** The content of a server state file without servers. */
+    static final String EMPTY_FILE = "1\n" + COLUMNS + "\n";
+
+    /**
+     * Parses the answer to {@code show servers state}. Columns are found by name, because newer versions add some.
+     *
+     * @throws IOException if it is something else, such as the error that a backend doesn't exist
+     */
+    static List<ServerState> parseAll(String answer) throws IOException {
+        List<String> lines = answer.lines().toList();
+        if (lines.size() < 2 || !lines.get(1).startsWith("# be_id")) {
+            throw new IOException("HAProxy told no server states, but '"
+                    + answer.lines().findFirst().orElse("") + "'");
+        }
+        Map<String, Integer> columns = new HashMap<>();
+        List.of(lines.get(1).substring(2).split(" ", -1)).forEach(column -> columns.put(column, columns.size()));
+        return lines.stream()
+                .skip(2)
+                .map(line -> new ServerState(columns, List.of(line.split(" ", -1))))
+                .toList();
     }
 
     /** Returns the value of a column, named as in HAProxy's manual; {@code -} if HAProxy doesn't report it. */

@@ -38,7 +38,7 @@ public record UpdatePlan(String wanted, List<ServerUpdate> steps, List<String> r
         List<String> lines = new ArrayList<>();
         reasons.forEach(reason -> lines.add("reload: " + reason));
         for (ServerUpdate update : steps) {
-            lines.add(update.toString());
+            lines.add(update.change().toString());
             update.commands().forEach(command -> lines.add("    " + command.text()));
         }
         return lines.isEmpty() ? List.of("nothing to do") : lines;
@@ -52,11 +52,6 @@ public record UpdatePlan(String wanted, List<ServerUpdate> steps, List<String> r
     public record ServerUpdate(ServerChange change, List<RuntimeCommand> commands) {
         public ServerUpdate {
             commands = List.copyOf(commands);
-        }
-
-        @Override
-        public String toString() {
-            return change.toString();
         }
     }
 }

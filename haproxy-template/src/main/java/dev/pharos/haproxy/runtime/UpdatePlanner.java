@@ -11,8 +11,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Finds the commands for a change of servers, or the reasons why it needs a reload. Does no I/O. */
-final class UpdatePlanner {
+/**
+ * Finds the commands for a change of servers, or the reasons why it needs a reload. Does no I/O.
+ *
+ * @param serverWords the options that HAProxy accepts for dynamic servers; empty if it doesn't support those
+ */
+record UpdatePlanner(Set<String> serverWords) {
     /**
      * Each addition or deletion of a server stops all threads of HAProxy for a moment. A reload is better for more than
      * this.
@@ -32,19 +36,6 @@ final class UpdatePlanner {
     private static final Set<String> POSTPONED = Set.of("fastinter", "observe", "error-limit", "on-error");
 
     private static final int MAX_REASONS = 5;
-
-    private final Set<String> serverWords;
-    private final boolean takesServers;
-
-    /**
-     * Creates a planner for the features of one HAProxy.
-     *
-     * @param serverWords the options that HAProxy accepts for dynamic servers; empty if it doesn't support those
-     */
-    UpdatePlanner(Set<String> serverWords) {
-        this.serverWords = serverWords;
-        this.takesServers = !serverWords.isEmpty();
-    }
 
     UpdatePlan plan(String wanted, List<ServerChange> changes) {
         List<ServerUpdate> steps = new ArrayList<>();
@@ -71,7 +62,7 @@ final class UpdatePlanner {
         if (change.before().isPresent() && change.after().isPresent()) {
             return changeObstacle(change, change.before().get(), change.after().get());
         }
-        if (!takesServers) {
+        if (serverWords.isEmpty()) {
             return Optional.of("this HAProxy cannot add or remove servers while it runs: " + change);
         }
         return change.after().flatMap(server -> additionObstacle(change, server));

@@ -1,8 +1,9 @@
 package dev.pharos.haproxy.status;
 
+import static dev.pharos.runtime.text.JsonBuilder.object;
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
@@ -84,12 +84,12 @@ public final class GenerationPublisher implements AutoCloseable {
         requests.addListener(update -> update.changes().stream()
                 .flatMap(change -> change.after().stream())
                 .forEach(request -> {
-                    carryOut(request);
+                    execute(request);
                     onChange.run();
                 }));
     }
 
-    private void carryOut(KeyValue request) {
+    private void execute(KeyValue request) {
         String text = request.value().toUtf8().strip();
         Matcher rollback = ROLLBACK.matcher(text);
         try {
@@ -110,10 +110,8 @@ public final class GenerationPublisher implements AutoCloseable {
                     refused.getMessage());
         }
         // If this fails, the key stays until it is overwritten or its lease ends.
-        Future<?> unused = session.client()
-                .kv()
-                .async()
-                .commit(Txn.when(Compare.unchanged(request)).then(Delete.key(request.key())));
+        Txn delete = Txn.when(Compare.unchanged(request)).then(Delete.key(request.key()));
+        detach(session.client().kv().async().commit(delete));
     }
 
     /** Publishes what has changed. The writes happen in the background. */
@@ -143,11 +141,11 @@ public final class GenerationPublisher implements AutoCloseable {
     }
 
     private Published publish(Generation generation) {
-        JsonObject summary = new JsonObject();
-        summary.addProperty("number", generation.number());
-        summary.addProperty("time", generation.at().toString());
-        summary.addProperty("revision", generation.revision());
-        summary.addProperty("how", shorten(generation.story()));
+        JsonObject summary = object("number", generation.number())
+                .with("time", generation.at().toString())
+                .with("revision", generation.revision())
+                .with("how", shorten(generation.story()))
+                .build();
         Bytes key = Bytes.fromUtf8(prefix + "generations/" + generation.number());
         return new Published(
                 summary,
@@ -169,18 +167,18 @@ public final class GenerationPublisher implements AutoCloseable {
     }
 
     private void publishStatus(StatusReport report) {
-        JsonObject json = new JsonObject();
-        report.state().trouble().ifPresent(problem -> json.addProperty("problem", shorten(problem.text())));
-        report.state().pinned().ifPresent(number -> json.addProperty("pinned", number));
-        JsonArray conflicts = new JsonArray();
-        report.state().conflicts().entrySet().stream()
+        List<String> conflicts = report.state().conflicts().entrySet().stream()
                 .limit(MAX_CONFLICTS)
-                .forEach(conflict -> conflicts.add(conflict.getKey() + ": " + conflict.getValue()));
-        json.add("conflicts", conflicts);
-        JsonArray generations = new JsonArray();
-        published.descendingMap().values().forEach(generation -> generations.add(generation.summary()));
-        json.add("generations", generations);
-        String current = json.toString();
+                .map(conflict -> conflict.getKey() + ": " + conflict.getValue())
+                .toList();
+        List<JsonObject> generations = published.descendingMap().values().stream()
+                .map(Published::summary)
+                .toList();
+        String current = object("problem", report.state().trouble().map(problem -> shorten(problem.text())))
+                .with("pinned", report.state().pinned())
+                .with("conflicts", conflicts)
+                .with("generations", generations)
+                .toString();
         PersistentKey key = statusKey;
         if (key == null) {
             PersistentKey first = PersistentKey.start(session, prefix + "status", current);

@@ -1,12 +1,15 @@
 package dev.pharos.haproxy.status;
 
+import static dev.pharos.runtime.text.JsonBuilder.object;
+
+import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.pharos.haproxy.sync.SyncStatus.LastChange;
 import dev.pharos.haproxy.sync.SyncStatus.Problem;
 import dev.pharos.haproxy.sync.SyncStatus.State;
+import dev.pharos.runtime.text.JsonBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -21,6 +24,8 @@ import java.util.Optional;
  * @param refusal what the registry refuses this program, and why
  */
 public record StatusReport(Instant at, State state, Duration registryAge, Duration runsFor, Optional<String> refusal) {
+    private static final Gson JSON =
+            new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
 
     /** If the registry is reachable, there is news from it at least every 30 seconds. */
     private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -56,41 +61,27 @@ public record StatusReport(Instant at, State state, Duration registryAge, Durati
     }
 
     public String json() {
-        JsonObject text = new JsonObject();
-        text.addProperty("at", at.toString());
-        text.addProperty("well", isHealthy());
-        currentProblem().ifPresent(problem -> {
-            text.addProperty("trouble", problem.text());
-            text.addProperty("troubleSince", problem.since().toString());
-        });
-        text.addProperty("registryAgeSeconds", registryAge.toMillis() / 1000.0);
-        state.last().ifPresent(last -> {
-            JsonObject generation = new JsonObject();
-            generation.addProperty("number", last.generation());
-            generation.addProperty("at", last.at().toString());
-            generation.addProperty("revision", last.revision());
-            generation.addProperty("how", last.story());
-            generation.addProperty("tookMillis", last.took().toMillis());
-            text.add("generation", generation);
-        });
-        state.pinned().ifPresent(number -> text.addProperty("pinnedTo", number));
-        JsonArray held = new JsonArray();
-        state.heldSettings().forEach(held::add);
-        text.add("heldSettings", held);
-        JsonObject conflicts = new JsonObject();
-        state.conflicts().forEach(conflicts::addProperty);
-        text.add("conflicts", conflicts);
-        JsonObject counts = new JsonObject();
-        state.counts().forEach((event, count) -> counts.addProperty(word(event), count));
-        text.add("counts", counts);
-        return new GsonBuilder()
-                .setPrettyPrinting()
-                .disableHtmlEscaping()
-                .create()
-                .toJson(text);
+        Optional<Problem> problem = currentProblem();
+        JsonBuilder counts = new JsonBuilder();
+        state.counts().forEach((event, count) -> counts.with(event.name().toLowerCase(Locale.ROOT), count));
+        return JSON.toJson(object("at", at.toString())
+                .with("well", isHealthy())
+                .with("trouble", problem.map(Problem::text))
+                .with("troubleSince", problem.map(Problem::since).map(Instant::toString))
+                .with("registryAgeSeconds", registryAge.toMillis() / 1000.0)
+                .with("generation", state.last().map(StatusReport::describe))
+                .with("pinnedTo", state.pinned())
+                .with("heldSettings", state.heldSettings())
+                .with("conflicts", state.conflicts())
+                .with("counts", counts)
+                .build());
     }
 
-    private static String word(Enum<?> event) {
-        return event.name().toLowerCase(Locale.ROOT);
+    private static JsonBuilder describe(LastChange last) {
+        return object("number", last.generation())
+                .with("at", last.at().toString())
+                .with("revision", last.revision())
+                .with("how", last.story())
+                .with("tookMillis", last.took().toMillis());
     }
 }

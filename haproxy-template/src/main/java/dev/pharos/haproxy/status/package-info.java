@@ -1,5 +1,5 @@
 /**
- * The status of the program: {@code StatusReport} creates JSON and metrics, {@code StatusPages} offers them over HTTP,
+ * The status of the program: {@code StatusReport} creates JSON, {@code StatusPages} offers it and metrics over HTTP,
  * and {@code GenerationPublisher} copies the generations to the registry.
  */
 @NullMarked

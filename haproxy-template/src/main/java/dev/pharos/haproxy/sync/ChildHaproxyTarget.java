@@ -9,6 +9,7 @@ import dev.pharos.haproxy.runtime.RunningHaproxy;
 import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult;
 import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult.Method;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions;
+import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.runtime.UpdatePlan;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ public final class ChildHaproxyTarget implements SyncTarget {
     private static final Duration START = Duration.ofSeconds(30);
     private static final Duration ANSWER = Duration.ofSeconds(5);
 
-    private final HaproxyTarget proxy;
+    private final RunningHaproxy proxy;
     private final ControlSocket socket;
     private final List<String> command;
     private final Path pidFile;
@@ -51,13 +52,9 @@ public final class ChildHaproxyTarget implements SyncTarget {
         }
     }
 
-    /**
-     * Creates the target. HAProxy is started by the first update.
-     *
-     * @param whenEnded is called on another thread when HAProxy has ended
-     */
+    /** @param whenEnded is called on another thread when HAProxy has ended */
     public ChildHaproxyTarget(Start start, RunningHaproxyOptions options, Runnable whenEnded) {
-        this.proxy = new HaproxyTarget(options);
+        this.proxy = RunningHaproxy.open(options);
         this.socket = ControlSocket.ofMaster(start.socket());
         this.command = start.command();
         this.pidFile = start.pidFile();
@@ -67,12 +64,12 @@ public final class ChildHaproxyTarget implements SyncTarget {
 
     @Override
     public UpdatePlan plan(String running, String wanted) {
-        return isThere() ? proxy.plan(running, wanted) : UpdatePlan.reload(wanted, List.of("it did not run before"));
+        return isRunning() ? proxy.plan(running, wanted) : UpdatePlan.reload(wanted, List.of("it did not run before"));
     }
 
     @Override
-    public ApplyResult follow(UpdatePlan plan) throws InterruptedException {
-        return isThere() ? proxy.follow(plan) : start(plan);
+    public ApplyResult apply(UpdatePlan plan) throws InterruptedException {
+        return isRunning() ? proxy.apply(plan) : start(plan);
     }
 
     private ApplyResult start(UpdatePlan plan) throws InterruptedException {
@@ -82,7 +79,7 @@ public final class ChildHaproxyTarget implements SyncTarget {
             RunningHaproxy.prepare(plan.wanted());
             Process process = new ProcessBuilder(command).inheritIO().start();
             watchProcess(process.toHandle());
-            while (!proxy.isThere() && process.isAlive() && System.nanoTime() - start < START.toNanos()) {
+            while (!proxy.isRunning() && process.isAlive() && System.nanoTime() - start < START.toNanos()) {
                 process.waitFor(10, TimeUnit.MILLISECONDS);
             }
             troubles = process.isAlive()
@@ -107,7 +104,7 @@ public final class ChildHaproxyTarget implements SyncTarget {
     }
 
     @Override
-    public boolean isThere() {
+    public boolean isRunning() {
         return master.filter(ProcessHandle::isAlive).isPresent() || takeOverRunning() || socket.isOpen();
     }
 
@@ -139,7 +136,7 @@ public final class ChildHaproxyTarget implements SyncTarget {
     @Override
     public void close() {
         proxy.close();
-        if (isThere()) {
+        if (isRunning()) {
             master.filter(ProcessHandle::isAlive).ifPresent(this::end);
         }
     }

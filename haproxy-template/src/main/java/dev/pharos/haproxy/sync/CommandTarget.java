@@ -4,18 +4,13 @@ import dev.pharos.haproxy.files.ShellCommand;
 import dev.pharos.haproxy.files.ShellCommand.CommandResult;
 import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult;
 import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult.Method;
+import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.runtime.UpdatePlan;
 import java.time.Duration;
 import java.util.List;
 
 /** Any program that rereads its files after a command. If the command is empty, only the files are written. */
-public final class CommandTarget implements SyncTarget {
-    private final String command;
-
-    public CommandTarget(String command) {
-        this.command = command;
-    }
-
+public record CommandTarget(String command) implements SyncTarget {
     @Override
     public UpdatePlan plan(String running, String wanted) {
         return running.equals(wanted)
@@ -24,16 +19,15 @@ public final class CommandTarget implements SyncTarget {
     }
 
     @Override
-    public ApplyResult follow(UpdatePlan plan) throws InterruptedException {
+    public ApplyResult apply(UpdatePlan plan) throws InterruptedException {
         long start = System.nanoTime();
-        CommandResult commandResult = command.isBlank()
+        CommandResult result = command.isBlank()
                 ? new CommandResult(true, "")
                 : ShellCommand.of(command).run();
         Duration took = Duration.ofNanos(System.nanoTime() - start);
-        return commandResult.isAccepted()
+        return result.isAccepted()
                 ? new ApplyResult(Method.RELOADED, 0, plan.reasons(), List.of(), took)
-                : new ApplyResult(
-                        Method.FAILED, 0, plan.reasons(), List.of(command + ": " + commandResult.words()), took);
+                : new ApplyResult(Method.FAILED, 0, plan.reasons(), List.of(command + ": " + result.words()), took);
     }
 
     @Override
@@ -42,7 +36,7 @@ public final class CommandTarget implements SyncTarget {
     }
 
     @Override
-    public boolean isThere() {
+    public boolean isRunning() {
         return true;
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.haproxy.sync;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -11,13 +12,16 @@ public final class Debouncer {
     private final long quietNanos;
     private final long maxNanos;
 
-    private boolean rung;
+    @GuardedBy("this")
+    private boolean isSignaled;
+
+    @GuardedBy("this")
     private long first;
+
+    @GuardedBy("this")
     private long last;
 
     /**
-     * Creates a debouncer without a signal.
-     *
      * @param quiet how long to wait after the last signal
      * @param max how long to wait after the first signal at most
      */
@@ -29,21 +33,21 @@ public final class Debouncer {
     /** Signals a change; returns at once. */
     public synchronized void signal() {
         last = System.nanoTime();
-        first = rung ? first : last;
-        rung = true;
+        first = isSignaled ? first : last;
+        isSignaled = true;
         notifyAll();
     }
 
     /** Waits for a combined signal, at most for the timeout; returns whether there was one. */
-    public synchronized boolean listen(Duration timeout) throws InterruptedException {
+    public synchronized boolean await(Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
         while (true) {
             long now = System.nanoTime();
-            long left = rung ? Math.min(last + quietNanos, first + maxNanos) - now : end - now;
+            long left = isSignaled ? Math.min(last + quietNanos, first + maxNanos) - now : end - now;
             if (left <= 0) {
-                boolean heard = rung;
-                rung = false;
-                return heard;
+                boolean wasSignaled = isSignaled;
+                isSignaled = false;
+                return wasSignaled;
             }
             TimeUnit.NANOSECONDS.timedWait(this, Math.max(left, TimeUnit.MILLISECONDS.toNanos(1)));
         }

@@ -13,46 +13,45 @@ import java.util.function.Consumer;
 public final class SyncLoop {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(30);
+    private static final Duration DRIFT_CHECK_INTERVAL = Duration.ofSeconds(30);
 
     private final Debouncer debouncer;
     private final Synchronizer synchronizer;
-    private final ReloadRateLimiter budget;
+    private final ReloadRateLimiter rateLimiter;
     private final Consumer<RoundResult> whenDone;
 
     private final ExponentialBackoff backoff = new ExponentialBackoff(TICK, MAX_PAUSE);
     private long nextTry;
-    private long nextLook;
-    private boolean owes = true;
+    private long nextDriftCheck;
+    private boolean needsRetry = true;
     private RoundResult last = RoundResult.WAITING;
 
-    /**
-     * Creates a loop that isn't running yet.
-     *
-     * @param whenDone is called after each round and each regular check
-     */
+    /** @param whenDone is called after each round and each regular check */
     public SyncLoop(
-            Debouncer debouncer, Synchronizer synchronizer, ReloadRateLimiter budget, Consumer<RoundResult> whenDone) {
+            Debouncer debouncer,
+            Synchronizer synchronizer,
+            ReloadRateLimiter rateLimiter,
+            Consumer<RoundResult> whenDone) {
         this.debouncer = debouncer;
         this.synchronizer = synchronizer;
-        this.budget = budget;
+        this.rateLimiter = rateLimiter;
         this.whenDone = whenDone;
     }
 
     /** Runs until its thread is interrupted. */
     public void run() throws InterruptedException {
         nextTry = System.nanoTime();
-        nextLook = nextTry + LOOK_EVERY.toNanos();
+        nextDriftCheck = nextTry + DRIFT_CHECK_INTERVAL.toNanos();
         while (true) {
             long now = System.nanoTime();
-            long timeout = owes ? Math.min(TICK.toNanos(), nextTry - now) : TICK.toNanos();
-            boolean heard = debouncer.listen(Duration.ofNanos(Math.max(0, timeout)));
-            boolean isTime = owes && System.nanoTime() - nextTry >= 0;
-            boolean isTimeToLook = System.nanoTime() - nextLook >= 0;
-            if (heard || isTime || synchronizer.isOutdated() || (isTimeToLook && hasDrifted())) {
+            long timeout = needsRetry ? Math.min(TICK.toNanos(), nextTry - now) : TICK.toNanos();
+            boolean isSignaled = debouncer.await(Duration.ofNanos(Math.max(0, timeout)));
+            boolean isRetryDue = needsRetry && System.nanoTime() - nextTry >= 0;
+            boolean isDriftCheckDue = System.nanoTime() - nextDriftCheck >= 0;
+            if (isSignaled || isRetryDue || synchronizer.isOutdated() || (isDriftCheckDue && hasDrifted())) {
                 last = round();
                 whenDone.accept(last);
-            } else if (isTimeToLook) {
+            } else if (isDriftCheckDue) {
                 whenDone.accept(last);
             }
         }
@@ -61,18 +60,18 @@ public final class SyncLoop {
     private RoundResult round() throws InterruptedException {
         RoundResult result = synchronizer.round();
         long now = System.nanoTime();
-        owes = result != RoundResult.WELL;
+        needsRetry = result != RoundResult.WELL;
         if (result == RoundResult.FAILED) {
             nextTry = now + backoff.nextDelay().toNanos();
         } else {
             backoff.reset();
-            nextTry = now + (result == RoundResult.WAITING ? TICK : budget.untilNext(now)).toNanos();
+            nextTry = now + (result == RoundResult.WAITING ? TICK : rateLimiter.untilNext(now)).toNanos();
         }
         return result;
     }
 
     private boolean hasDrifted() {
-        nextLook = System.nanoTime() + LOOK_EVERY.toNanos();
+        nextDriftCheck = System.nanoTime() + DRIFT_CHECK_INTERVAL.toNanos();
         return synchronizer.hasDrifted();
     }
 }

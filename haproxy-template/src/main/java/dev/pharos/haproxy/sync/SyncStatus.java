@@ -1,6 +1,7 @@
 package dev.pharos.haproxy.sync;
 
 import com.codahale.metrics.Counter;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.runtime.process.ProgramMetrics;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,10 +22,20 @@ public final class SyncStatus {
     private final Function<String, Counter> counters =
             metrics.counters("events_total", "Rounds, by what happened in them.", "event");
     private volatile int preserved;
+
+    @GuardedBy("this")
     private Optional<LastChange> last = Optional.empty();
+
+    @GuardedBy("this")
     private Optional<Problem> trouble = Optional.empty();
+
+    @GuardedBy("this")
     private Set<String> heldSettings = Set.of();
+
+    @GuardedBy("this")
     private SortedMap<String, String> conflicts = new TreeMap<>();
+
+    @GuardedBy("this")
     private Optional<Long> pinned = Optional.empty();
 
     public SyncStatus() {
@@ -116,14 +127,15 @@ public final class SyncStatus {
 
     /** Replaces the conflicts; returns the new ones as sentences. */
     synchronized List<String> conflicts(SortedMap<String, String> now) {
-        List<String> news = new ArrayList<>();
+        List<String> added = new ArrayList<>();
+        Map<String, String> before = conflicts;
         now.forEach((service, reason) -> {
-            if (!reason.equals(conflicts.get(service))) {
-                news.add(service + ": " + reason);
+            if (!reason.equals(before.get(service))) {
+                added.add(service + ": " + reason);
             }
         });
         conflicts = now;
-        return news;
+        return added;
     }
 
     synchronized void pinned(Optional<Long> generation) {

@@ -7,7 +7,6 @@ import dev.pharos.haproxy.files.ConfigValidator;
 import dev.pharos.haproxy.files.GenerationStore;
 import dev.pharos.haproxy.files.GenerationStore.Generation;
 import dev.pharos.haproxy.files.StateFolder;
-import dev.pharos.haproxy.files.StateFolder.ProcessLock;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.registry.RegistrySource;
@@ -17,9 +16,11 @@ import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.render.TemplateRenderer.TemplateException;
 import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult;
 import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult.Method;
+import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.runtime.UpdatePlan;
 import dev.pharos.haproxy.sync.SyncStatus.Event;
 import dev.pharos.haproxy.sync.SyncStatus.LastChange;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileLockInterruptionException;
 import java.util.ArrayList;
@@ -39,7 +40,24 @@ import java.util.Set;
  * <p><b>Limit.</b> A program that isn't running isn't started, unless the target does so. It finds valid files when it
  * is started.
  *
- * <p>Not thread-safe.
+ * <pre>
+ *   snapshot --&gt; render --&gt; unchanged? --yes--&gt; done
+ *                              |no
+ *                           validate --rejected--&gt; with a quarantine ----rejected--&gt; stored with the reason
+ *                              |                           |
+ *                              |  &lt;------------------------+
+ *                           plan --reload too early--&gt; postponed
+ *                              |
+ *                           write files --&gt; update HAProxy --rejected--&gt; restore files
+ *                              |
+ *                           store generation
+ * </pre>
+ *
+ * <p>Each round starts from a whole snapshot and from the files on disk, so a failed round can simply be repeated.
+ * After a start or a failure, it isn't known which files the program uses. The next round then reloads it, unless the
+ * files on disk are the newest generation and the program matches them.
+ *
+ * <p>Belongs to the thread of the {@link SyncLoop}. A file lock excludes other processes during a round.
  */
 public final class Synchronizer {
     private static final System.Logger LOG = System.getLogger(Synchronizer.class.getName());
@@ -79,19 +97,17 @@ public final class Synchronizer {
         this.state = state;
         this.status = status;
         this.ports = new UnavailablePorts(pipeline.target().isChild());
-        this.finder = new ValidConfigFinder(pipeline.renderer(), pipeline.validator(), quarantine, state.rejected());
+        this.finder = new ValidConfigFinder(pipeline, quarantine, state.rejected());
     }
 
     /** Runs one round. Blocks while files are validated and the program is updated, which may include a reload. */
     public RoundResult round() throws InterruptedException {
         malformedKeys = source.malformedKeys();
         try {
-            ProcessLock lock = state.lock();
-            try {
-                Optional<Generation> staying = pinnedGeneration();
-                return staying.isPresent() ? deliverGeneration(staying.get()) : renew();
-            } finally {
-                lock.close();
+            Closeable lock = state.lock();
+            try (lock) {
+                Optional<Generation> generation = pinnedGeneration();
+                return generation.isPresent() ? deliverGeneration(generation.get()) : renew();
             }
         } catch (TemplateException mistake) {
             return reportFailure(Event.FAILED, "nothing changes, for no files can be made: " + mistake.getMessage());
@@ -153,8 +169,8 @@ public final class Synchronizer {
                 accept(quarantine.shield(snapshot), wanted);
             }
             return result;
-        } catch (ConfigRejectedException rejectedException) {
-            reject(snapshot, rejectedException);
+        } catch (ConfigRejectedException rejection) {
+            reject(snapshot, rejection);
             return RoundResult.FAILED;
         }
     }
@@ -166,7 +182,7 @@ public final class Synchronizer {
     private boolean hasUnavailablePorts(RenderResult wanted) throws IOException {
         Map<Bind, String> known = ports.known();
         List<TextFile> before = known.isEmpty() ? List.of() : onDisk(wanted.files());
-        if (before.isEmpty() || !pipeline.target().isThere()) {
+        if (before.isEmpty() || !pipeline.target().isRunning()) {
             return false;
         }
         Map<Bind, String> found = ports.findBeforeReload(
@@ -185,7 +201,7 @@ public final class Synchronizer {
         });
         status.held(quarantine.held().keySet());
         status.conflicts(refusals.toMap())
-                .forEach(news -> LOG.log(System.Logger.Level.WARNING, "a service does without: {0}", news));
+                .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, "a service does without: {0}", conflict));
         quarantine.accept(active);
         source.onApplied(active);
     }
@@ -208,10 +224,10 @@ public final class Synchronizer {
         if (plan.isReload()) {
             pipeline.budget().take(now);
         }
-        ApplyResult applyResult = pipeline.target().follow(plan);
-        return applyResult.method() == Method.FAILED
-                ? restoreFiles(before, wanted, applyResult)
-                : finishRound(revision, wanted, applyResult);
+        ApplyResult result = pipeline.target().apply(plan);
+        return result.method() == Method.FAILED
+                ? restoreFiles(before, wanted, result)
+                : finishRound(revision, wanted, result);
     }
 
     private static List<TextFile> onDisk(List<TextFile> files) throws IOException {
@@ -225,9 +241,9 @@ public final class Synchronizer {
     private UpdatePlan plan(List<TextFile> before, List<TextFile> wanted) {
         String text = wanted.get(0).text();
         if (running.isEmpty()) {
-            List<String> doubts = mismatches(before);
-            if (!doubts.isEmpty()) {
-                return UpdatePlan.reload(text, doubts);
+            List<String> mismatches = mismatches(before);
+            if (!mismatches.isEmpty()) {
+                return UpdatePlan.reload(text, mismatches);
             }
         }
         List<TextFile> from = running.isEmpty() ? before : running;
@@ -244,7 +260,7 @@ public final class Synchronizer {
      * and the program matches them.
      */
     private List<String> mismatches(List<TextFile> before) {
-        if (!pipeline.target().isThere()) {
+        if (!pipeline.target().isRunning()) {
             return List.of("it did not run before");
         }
         Optional<Generation> last = state.generationStore().newest();
@@ -260,65 +276,62 @@ public final class Synchronizer {
         }
     }
 
-    private RoundResult finishRound(long revision, List<TextFile> wanted, ApplyResult applyResult) throws IOException {
+    private RoundResult finishRound(long revision, List<TextFile> wanted, ApplyResult result) throws IOException {
         markRunning(wanted);
-        status.count(applyResult.method() == Method.RELOADED ? Event.RELOADED : Event.COMMANDS);
-        String story = pinned.map(number -> "back to " + number + ", ").orElse("") + describe(applyResult);
+        status.count(result.method() == Method.RELOADED ? Event.RELOADED : Event.COMMANDS);
+        String story = pinned.map(number -> "back to " + number + ", ").orElse("") + describe(result);
         Generation generation = state.generationStore().add(revision, story, wanted);
         status.inForce(new LastChange(
-                generation.number(), generation.at(), generation.revision(), generation.story(), applyResult.took()));
+                generation.number(), generation.at(), generation.revision(), generation.story(), result.took()));
         LOG.log(
                 System.Logger.Level.INFO,
                 "generation {0} of revision {1} after {2} ms, {3}",
                 "" + generation.number(),
                 "" + generation.revision(),
-                "" + applyResult.took().toMillis(),
+                "" + result.took().toMillis(),
                 story);
-        return applyResult.isAsWanted()
+        return result.isAsWanted()
                 ? RoundResult.WELL
-                : reportFailure(Event.FAILED, "not as wanted: " + String.join("; ", applyResult.troubles()));
+                : reportFailure(Event.FAILED, "not as wanted: " + String.join("; ", result.troubles()));
     }
 
-    private static String describe(ApplyResult applyResult) {
-        return switch (applyResult.method()) {
-            case RELOADED -> "reload: " + String.join("; ", applyResult.reasons());
-            case COMMANDS -> applyResult.steps() + " servers changed by commands";
+    private static String describe(ApplyResult result) {
+        return switch (result.method()) {
+            case RELOADED -> "reload: " + String.join("; ", result.reasons());
+            case COMMANDS -> result.steps() + " servers changed by commands";
             case NOTHING, FAILED -> "nothing changed but the files";
         };
     }
 
     /** Restores the old files after a failed update, so that the program finds them again when it is restarted. */
-    private RoundResult restoreFiles(List<TextFile> before, List<TextFile> wanted, ApplyResult applyResult)
+    private RoundResult restoreFiles(List<TextFile> before, List<TextFile> wanted, ApplyResult result)
             throws IOException {
-        boolean runsOn = pipeline.target().isThere();
-        if (runsOn && !before.isEmpty()) {
+        boolean isRunning = pipeline.target().isRunning();
+        if (isRunning && !before.isEmpty()) {
             AtomicFileWriter.put(before);
         }
         running = List.of();
-        String bound = runsOn && !before.isEmpty() ? before.get(0).text() : "";
+        String bound = isRunning && !before.isEmpty() ? before.get(0).text() : "";
         Map<Bind, String> unavailable = ports.findAfterFailure(
-                bound, wanted.get(0).text(), String.join("; ", applyResult.troubles()), System.nanoTime());
+                bound, wanted.get(0).text(), String.join("; ", result.troubles()), System.nanoTime());
         // The next round leaves out ports that only a service has asked for.
         pipeline.renderer().setUnavailablePorts(unavailable);
         List<String> reasons = new ArrayList<>();
         unavailable.forEach((bind, reason) -> reasons.add("%s wants %s, but %s. End the program that has this address,"
                         .formatted(bind.section().label(), bind.address(), reason)
                 + " which 'ss -ltnp' shows, or choose another one"));
-        reasons.addAll(applyResult.troubles());
+        reasons.addAll(result.troubles());
         return reportFailure(
-                runsOn ? Event.REFUSED : Event.FAILED,
-                (runsOn ? "the program goes on as before: " : "the program does not run: ")
+                isRunning ? Event.REFUSED : Event.FAILED,
+                (isRunning ? "the program goes on as before: " : "the program does not run: ")
                         + String.join("; ", reasons));
     }
 
-    private void reject(RegistrySnapshot snapshot, ConfigRejectedException rejectedException) {
+    private void reject(RegistrySnapshot snapshot, ConfigRejectedException rejection) {
         status.count(Event.REFUSED);
-        if (logIfNew("nothing changes, for the check does not accept the new files: " + rejectedException.words())) {
-            try {
-                state.rejected().add(snapshot.revision(), rejectedException.words(), rejectedException.files());
-            } catch (IOException full) {
-                LOG.log(System.Logger.Level.WARNING, "what was refused is not kept: {0}", full.toString());
-            }
+        String output = String.valueOf(rejection.getMessage());
+        if (logIfNew("nothing changes, for the check does not accept the new files: " + output)) {
+            finder.storeRejected(snapshot.revision(), output, rejection.files);
         }
     }
 
@@ -329,11 +342,11 @@ public final class Synchronizer {
     }
 
     private boolean logIfNew(String text) {
-        boolean isNews = status.recordProblem(text);
-        if (isNews) {
+        boolean isNew = status.recordProblem(text);
+        if (isNew) {
             LOG.log(System.Logger.Level.WARNING, "{0}", text);
         }
-        return isNews;
+        return isNew;
     }
 
     /** Returns whether a round is useful without news from the registry, such as after a change of a template. */
@@ -372,22 +385,12 @@ public final class Synchronizer {
     static final class ConfigRejectedException extends Exception {
         private static final long serialVersionUID = 1;
 
-        private final String words;
         private final transient List<TextFile> files;
 
-        ConfigRejectedException(String words, List<TextFile> files) {
-            super(words);
-            this.words = words;
+        /** @param output that of the check */
+        ConfigRejectedException(String output, List<TextFile> files) {
+            super(output);
             this.files = files;
-        }
-
-        /** Returns the output of the check. */
-        String words() {
-            return words;
-        }
-
-        List<TextFile> files() {
-            return files;
         }
     }
 }

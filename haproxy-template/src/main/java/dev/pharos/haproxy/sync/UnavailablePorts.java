@@ -42,11 +42,7 @@ final class UnavailablePorts {
         }
     }
 
-    /**
-     * Creates the object without known addresses.
-     *
-     * @param isChild whether this program starts HAProxy
-     */
+    /** @param isChild whether this program starts HAProxy */
     UnavailablePorts(boolean isChild) {
         this.isChild = isChild;
     }
@@ -55,11 +51,8 @@ final class UnavailablePorts {
     private static String inUse() {
         try (ServerSocketChannel taken = ServerSocketChannel.open(StandardProtocolFamily.INET)) {
             taken.bind(null);
-            return obstacle(
-                            StandardProtocolFamily.INET,
-                            "127.0.0.1",
-                            taken.socket().getLocalPort())
-                    .orElse("");
+            int port = taken.socket().getLocalPort();
+            return obstacle(StandardProtocolFamily.INET, "127.0.0.1", port).orElse("");
         } catch (IOException noNetwork) {
             // Nothing can be bound then, so the reasons don't have to be distinguished.
             return "";
@@ -71,9 +64,9 @@ final class UnavailablePorts {
      * another program may hide behind that.
      *
      * @param running the configuration whose addresses HAProxy has bound; empty if it isn't running
-     * @param complaint what HAProxy has said about the failure
+     * @param failure what HAProxy has said about the failure
      */
-    Map<Bind, String> findAfterFailure(String running, String wanted, String complaint, long now) {
+    Map<Bind, String> findAfterFailure(String running, String wanted, String failure, long now) {
         // If HAProxy isn't running for another reason, a missing permission of this program says nothing about HAProxy.
         return find(
                 running,
@@ -83,7 +76,7 @@ final class UnavailablePorts {
                         .filter(reason -> isChild || !running.isEmpty() || reason.equals(inUse))
                         .or(() -> Optional.of(NAMED)
                                 .filter(reason ->
-                                        complaint.contains(bind.section().label() + ": cannot bind"))));
+                                        failure.contains(bind.section().label() + ": cannot bind"))));
     }
 
     /** Finds the addresses that would make a reload fail. */
@@ -119,13 +112,12 @@ final class UnavailablePorts {
     private void remember(Bind bind, Finding finding) {
         List<Bind> earlier = ofSameSection(bind);
         // What HAProxy has said of a section expires at once, or its ports would renew each other.
-        findings.put(
-                bind,
-                earlier.stream()
-                        .map(findings::get)
-                        .filter(other -> other.isOnlyNamed() && finding.isOnlyNamed())
-                        .findFirst()
-                        .orElse(finding));
+        Finding kept = earlier.stream()
+                .map(findings::get)
+                .filter(other -> other.isOnlyNamed() && finding.isOnlyNamed())
+                .findFirst()
+                .orElse(finding);
+        findings.put(bind, kept);
         if (earlier.size() >= MAX_PER_SECTION) {
             findings.remove(earlier.get(0));
         }

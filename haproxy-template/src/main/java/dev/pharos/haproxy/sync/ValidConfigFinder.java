@@ -10,6 +10,7 @@ import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.render.TemplateRenderer.TemplateException;
 import dev.pharos.haproxy.sync.ServiceQuarantine.Scope;
 import dev.pharos.haproxy.sync.Synchronizer.ConfigRejectedException;
+import dev.pharos.haproxy.sync.Synchronizer.SyncPipeline;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -26,18 +27,10 @@ final class ValidConfigFinder {
     private final GenerationStore rejected;
     private List<TextFile> accepted = List.of();
 
-    /**
-     * Creates a finder.
-     *
-     * @param rejected stores configurations that were rejected because of some services
-     */
-    ValidConfigFinder(
-            TemplateRenderer renderer,
-            ConfigValidator validator,
-            ServiceQuarantine quarantine,
-            GenerationStore rejected) {
-        this.renderer = renderer;
-        this.validator = validator;
+    /** @param rejected stores configurations that were rejected */
+    ValidConfigFinder(SyncPipeline pipeline, ServiceQuarantine quarantine, GenerationStore rejected) {
+        this.renderer = pipeline.renderer();
+        this.validator = pipeline.validator();
         this.quarantine = quarantine;
         this.rejected = rejected;
     }
@@ -80,11 +73,10 @@ final class ValidConfigFinder {
             return renderResult;
         }
         Scope scope = isolate(snapshot).orElseThrow(() -> new ConfigRejectedException(commandResult.words(), files));
-        keep(
-                snapshot.revision(),
-                "without the new %s of %s, for %s"
-                        .formatted(scope.text(), quarantine.held().keySet(), commandResult.words()),
-                files);
+        String story = "without the new %s of %s, for %s"
+                .formatted(scope.text(), quarantine.held().keySet(), commandResult.words());
+        LOG.log(System.Logger.Level.WARNING, story);
+        storeRejected(snapshot.revision(), story, files);
         RenderResult spared = renderer.render(quarantine.shield(snapshot));
         accepted = spared.files();
         return spared;
@@ -107,8 +99,8 @@ final class ValidConfigFinder {
         return Optional.empty();
     }
 
-    private void keep(long revision, String story, List<TextFile> files) {
-        LOG.log(System.Logger.Level.WARNING, story);
+    /** Keeps rejected files for the operator. A full disk is only logged. */
+    void storeRejected(long revision, String story, List<TextFile> files) {
         try {
             rejected.add(revision, story, files);
         } catch (IOException full) {

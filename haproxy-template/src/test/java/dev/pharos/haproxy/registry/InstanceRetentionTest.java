@@ -12,65 +12,66 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class InstanceRetentionTest {
-    private final InstanceRetention retention =
-            new InstanceRetention(RetentionOptions.defaults(), FairBudget.unlimited());
+    private final InstanceRetention retention = new InstanceRetention(
+            new RetentionOptions(1, RetentionOptions.BelowMinimum.KEEP, RetentionOptions.DEFAULT_TIMEOUT),
+            FairBudget.unlimited());
     private final ServiceSnapshot both = members(instance("s", "a", 1), instance("s", "b", 2));
 
     @Test
     void the_last_instances_of_a_service_are_kept_when_they_vanish_or_fail() {
-        retention.judge(both, 0);
-        assertThat(retention.judge(both.without("a"), 1).instances()).hasSize(1);
-        ServiceSnapshot kept = retention.judge(ServiceSnapshot.EMPTY, 2);
+        retention.retain(both, 0);
+        assertThat(retention.retain(both.without("a"), 1).instances()).hasSize(1);
+        ServiceSnapshot kept = retention.retain(ServiceSnapshot.EMPTY, 2);
         assertThat(kept.instances()).extracting("id").containsExactly("b");
         assertThat(kept.preserved()).containsExactly("b");
         ServiceSnapshot failing = members(instance("s", "b", 2).withStatus(InstanceStatus.FAILING));
-        assertThat(retention.judge(failing, 3).available()).extracting("id").containsExactly("b");
+        assertThat(retention.retain(failing, 3).available()).extracting("id").containsExactly("b");
     }
 
     @Test
     void a_service_that_comes_back_under_other_names_replaces_what_was_kept() {
-        retention.judge(both, 0);
-        retention.judge(ServiceSnapshot.EMPTY, 1);
-        assertThat(retention.judge(members(instance("s", "c", 3)), 2).instances())
+        retention.retain(both, 0);
+        retention.retain(ServiceSnapshot.EMPTY, 1);
+        assertThat(retention.retain(members(instance("s", "c", 3)), 2).instances())
                 .extracting("id")
                 .containsExactly("c");
-        assertThat(retention.judge(ServiceSnapshot.EMPTY, 3).instances())
+        assertThat(retention.retain(ServiceSnapshot.EMPTY, 3).instances())
                 .extracting("id")
                 .containsExactly("c");
     }
 
     @Test
     void an_instance_that_announced_its_shutdown_is_not_retained() {
-        retention.judge(both, 0);
-        retention.judge(
+        retention.retain(both, 0);
+        retention.retain(
                 members(
                         instance("s", "a", 1).withStatus(InstanceStatus.DRAINING),
                         instance("s", "b", 2).withStatus(InstanceStatus.MAINTENANCE)),
                 1);
-        assertThat(retention.judge(ServiceSnapshot.EMPTY, 2).isEmpty()).isTrue();
+        assertThat(retention.retain(ServiceSnapshot.EMPTY, 2).isEmpty()).isTrue();
         assertThat(retention.isBlank()).isTrue();
     }
 
     @Test
     void settings_can_raise_or_disable_retention() {
-        retention.judge(both.with(TestSnapshots.settings("minimum", "2")), 0);
+        retention.retain(both.with(TestSnapshots.settings("minimum", "2")), 0);
         assertThat(retention
-                        .judge(both.without("a").with(TestSnapshots.settings("minimum", "2")), 1)
+                        .retain(both.without("a").with(TestSnapshots.settings("minimum", "2")), 1)
                         .instances())
                 .hasSize(2);
         assertThat(retention
-                        .judge(ServiceSnapshot.EMPTY.with(TestSnapshots.settings("empty", "drop")), 2)
+                        .retain(ServiceSnapshot.EMPTY.with(TestSnapshots.settings("empty", "drop")), 2)
                         .instances())
                 .isEmpty();
     }
 
     @Test
     void a_vanished_service_keeps_its_settings_for_a_limited_time() {
-        retention.judge(both.with(TestSnapshots.settings("mode", "tcp")), 0);
-        assertThat(retention.judge(ServiceSnapshot.EMPTY, 1).settings().get("mode"))
+        retention.retain(both.with(TestSnapshots.settings("mode", "tcp")), 0);
+        assertThat(retention.retain(ServiceSnapshot.EMPTY, 1).settings().get("mode"))
                 .contains("tcp");
         assertThat(retention
-                        .judge(ServiceSnapshot.EMPTY, Duration.ofDays(2).toNanos())
+                        .retain(ServiceSnapshot.EMPTY, Duration.ofDays(2).toNanos())
                         .isEmpty())
                 .isTrue();
     }

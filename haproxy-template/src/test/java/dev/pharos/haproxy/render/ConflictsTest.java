@@ -34,7 +34,8 @@ final class ConflictsTest {
     private static TemplateRenderer renderer(String... namesAndValues) {
         Map<String, String> options = new java.util.HashMap<>(Map.of("socket", "s", "state", "t"));
         options.putAll(settings(namesAndValues).values());
-        return new TemplateRenderer(List.of(new Template("pharos:haproxy.cfg", CONFIG)), options, Map.of());
+        return new TemplateRenderer(
+                List.of(new Template("pharos:haproxy.cfg", CONFIG)), options, Map.of(), InputFilter.STRICT);
     }
 
     private static String text(RenderResult renderResult) {
@@ -100,8 +101,8 @@ final class ConflictsTest {
                 {% endif %}
                 {% endfor %}
                 """);
-        TemplateRenderer renderer =
-                new TemplateRenderer(List.of(new Template(own.toString(), CONFIG)), Map.of(), Map.of());
+        TemplateRenderer renderer = new TemplateRenderer(
+                List.of(new Template(own.toString(), CONFIG)), Map.of(), Map.of(), InputFilter.STRICT);
         RegistrySnapshot snapshot =
                 with(with(with(RegistrySnapshot.EMPTY, "a", "port", "9000"), "b", "port", "9000"), "c", "port", "80");
         RenderResult renderResult = renderer.render(snapshot.withClaims(List.of(new Claim("b", Kind.PORT, "9000"))));

@@ -169,7 +169,10 @@ final class HostileServiceTest {
         Map<String, String> options = new HashMap<>(more);
         options.putAll(Map.of("socket", "/s", "state", "/dev/null"));
         return new TemplateRenderer(
-                List.of(new Template("pharos:haproxy.cfg", folder.resolve("haproxy.cfg"))), options, Map.of());
+                List.of(new Template("pharos:haproxy.cfg", folder.resolve("haproxy.cfg"))),
+                options,
+                Map.of(),
+                InputFilter.STRICT);
     }
 
     private RenderResult assertHarmless(String name, ServiceSnapshot service) throws Exception {

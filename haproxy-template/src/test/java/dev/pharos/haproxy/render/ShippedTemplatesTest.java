@@ -152,7 +152,8 @@ final class ShippedTemplatesTest {
         TemplateRenderer renderer = new TemplateRenderer(
                 List.of(new Template(own.toString(), folder.resolve("x"))),
                 Map.of("socket", "s", "state", "t"),
-                Map.of());
+                Map.of(),
+                InputFilter.STRICT);
         assertThat(renderer.render(RegistrySnapshot.EMPTY).files().get(0).text())
                 .contains("# none\n")
                 .doesNotContain("stats enable");

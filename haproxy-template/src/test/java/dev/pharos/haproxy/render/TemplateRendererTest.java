@@ -41,7 +41,8 @@ final class TemplateRendererTest {
         return new TemplateRenderer(
                 List.of(new Template(file.toString(), folder.resolve("target"))),
                 Map.of("o", "5"),
-                Map.of("HOME", "/"));
+                Map.of("HOME", "/"),
+                InputFilter.STRICT);
     }
 
     private String text(String template) throws IOException {
@@ -148,8 +149,7 @@ final class TemplateRendererTest {
     void an_unknown_name_is_reported_with_its_location() {
         assertThatThrownBy(() -> text("first\n  {{ instances('orders')[0].zon }}\n"))
                 .isInstanceOfSatisfying(TemplateException.class, error -> {
-                    assertThat(error.line()).isEqualTo(2);
-                    assertThat(error.column()).isEqualTo(29);
+                    assertThat(error.getMessage()).contains(":2:29: ");
                 })
                 .hasMessageContaining("there is no \"zon\" in it")
                 .hasMessageContaining("\n  {{ instances('orders')[0].zon }}\n                            ^");

@@ -250,8 +250,7 @@ final class RunningHaproxyTest {
     @Test
     void a_signal_or_a_command_reloads_as_well() throws Exception {
         proxy.close();
-        proxy = RunningHaproxy.open(
-                RunningHaproxyOptions.stats(haproxy.stats(), Reloader.withSignal(haproxy.pidFile())));
+        proxy = RunningHaproxy.open(RunningHaproxyOptions.stats(haproxy.stats(), signalReloader()));
         assertThat(applyBackends(BACKEND + "    balance leastconn\n" + a.line(""))
                         .method())
                 .isEqualTo(Method.RELOADED);
@@ -269,8 +268,7 @@ final class RunningHaproxyTest {
     void an_unreachable_proxy_is_reported_as_a_failure() throws Exception {
         haproxy.close();
         proxy.close();
-        proxy = RunningHaproxy.open(
-                RunningHaproxyOptions.stats(haproxy.stats(), Reloader.withSignal(haproxy.pidFile())));
+        proxy = RunningHaproxy.open(RunningHaproxyOptions.stats(haproxy.stats(), signalReloader()));
 
         ApplyResult applyResult = applyBackends(BACKEND + a.line("") + b.line(""));
 
@@ -322,5 +320,9 @@ final class RunningHaproxyTest {
         Await.until(() -> !worker.ask(List.of(RuntimeCommand.ask("show servers state app")))
                 .get(0)
                 .contains(" " + server + " "));
+    }
+
+    private Reloader signalReloader() {
+        return Reloader.withCommand(List.of("/bin/sh", "-c", "kill -USR2 $(cat '" + haproxy.pidFile() + "')"));
     }
 }

@@ -12,6 +12,7 @@ import dev.pharos.haproxy.registry.Claim;
 import dev.pharos.haproxy.registry.Claim.Kind;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.registry.RegistrySource;
+import dev.pharos.haproxy.render.InputFilter;
 import dev.pharos.haproxy.render.Template;
 import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.sync.Synchronizer.RoundResult;
@@ -62,7 +63,8 @@ final class SynchronizerTest {
         TemplateRenderer renderer = new TemplateRenderer(
                 List.of(new Template(template, folder.resolve("haproxy.cfg"))),
                 Map.of("socket", "s", "state", "t"),
-                Map.of());
+                Map.of(),
+                InputFilter.STRICT);
         ReloadRateLimiter budget = new ReloadRateLimiter(reloads, Duration.ofDays(1), Duration.ZERO, System.nanoTime());
         CommandTarget target = new CommandTarget("! grep -q 203.0.113. '" + folder.resolve("haproxy.cfg") + "'");
         SyncPipeline pipeline = new SyncPipeline(renderer, new ConfigValidator("! grep :666 {file}"), target, budget);

@@ -34,21 +34,11 @@ import java.util.stream.Stream;
  * The paths below {@code /v1/agent/}. A caller may change a service if its user could write the instance's key itself.
  * Runs on the thread of the local services.
  */
-final class AgentEndpoints {
+record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view) {
     /** Clients choose their requests by it. */
     private static final String VERSION = "1.7.3";
 
     private static final CompletableFuture<Reply> DONE = CompletableFuture.completedFuture(Reply.empty(200));
-
-    private final LocalServices local;
-    private final DiscoveryKeys keys;
-    private final GuardedView view;
-
-    AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view) {
-        this.local = local;
-        this.keys = keys;
-        this.view = view;
-    }
 
     /** @param route the path up to its argument */
     CompletableFuture<Reply> change(String route, ConsulRequest call) {
@@ -171,55 +161,52 @@ final class AgentEndpoints {
     }
 
     Reply read(String route, ConsulRequest call) {
-        ConsulInstance.Node node = local.node();
         return switch (route) {
-            case "self" ->
-                call.reply(object(
-                                "Config",
-                                object("Datacenter", node.site())
-                                        .with("NodeName", node.name())
-                                        .with("NodeID", node.id())
-                                        .with("Revision", "")
-                                        .with("Server", false)
-                                        .with("Version", VERSION))
-                        .with("DebugConfig", Map.of())
-                        .with(
-                                "Coord",
-                                object("Vec", Collections.nCopies(8, 0))
-                                        .with("Error", 1.5)
-                                        .with("Adjustment", 0)
-                                        .with("Height", 1e-5))
-                        .with("Member", member())
-                        .with("Stats", Map.of())
-                        .with("Meta", ConsulInstance.Node.META)
-                        .build());
+            case "self" -> call.reply(self());
             case "members" -> call.reply(JsonBuilder.toJson(List.of(member())));
             case "services" ->
-                byId(
-                        call,
+                call.replyBy(
                         "ID",
                         CatalogQuery.SERVICE,
                         services(call).map(entry -> serviceOf(entry).toJson()));
-            case "checks" -> byId(call, "CheckID", CatalogQuery.CHECK, distinctChecks(call));
-            case "service/" -> {
-                if (call.request().parameter("hash").isPresent()) {
-                    throw new RefusedException(
-                            501, "waiting for a hash isn't supported; wait for an index of /v1/health/service/NAME");
-                }
-                yield withContentHash(
-                        call,
-                        services(call)
-                                .map(AgentEndpoints::serviceOf)
-                                .filter(service -> service.id().equals(call.argument()))
-                                .findFirst()
-                                .orElseThrow(() -> unknownService(call.argument()))
-                                .toJson());
-            }
+            case "checks" -> call.replyBy("CheckID", CatalogQuery.CHECK, distinctChecks(call));
+            case "service/" -> service(call);
             default -> health(call, route.equals("health/service/id/"));
         };
     }
 
-    private static Reply withContentHash(ConsulRequest call, JsonObject service) {
+    private JsonObject self() {
+        ConsulInstance.Node node = local.node();
+        JsonBuilder config = object("Datacenter", node.site())
+                .with("NodeName", node.name())
+                .with("NodeID", node.id())
+                .with("Revision", "")
+                .with("Server", false)
+                .with("Version", VERSION);
+        JsonBuilder coordinate = object("Vec", Collections.nCopies(8, 0))
+                .with("Error", 1.5)
+                .with("Adjustment", 0)
+                .with("Height", 1e-5);
+        return object("Config", config)
+                .with("DebugConfig", Map.of())
+                .with("Coord", coordinate)
+                .with("Member", member())
+                .with("Stats", Map.of())
+                .with("Meta", ConsulInstance.Node.META)
+                .build();
+    }
+
+    private Reply service(ConsulRequest call) {
+        if (call.request().parameter("hash").isPresent()) {
+            throw new RefusedException(
+                    501, "waiting for a hash isn't supported; wait for an index of /v1/health/service/NAME");
+        }
+        JsonObject service = services(call)
+                .map(AgentEndpoints::serviceOf)
+                .filter(found -> found.id().equals(call.argument()))
+                .findFirst()
+                .orElseThrow(() -> unknownService(call.argument()))
+                .toJson();
         String hash = Hashing.farmHashFingerprint64()
                 .hashString(service.toString(), StandardCharsets.UTF_8)
                 .toString();
@@ -290,10 +277,6 @@ final class AgentEndpoints {
         return entry.states().stream()
                 .map(check -> check.toJson(local.node().name(), entry.service(), 0, 0))
                 .toList();
-    }
-
-    private static Reply byId(ConsulRequest call, String idField, JsonObject sample, Stream<JsonObject> items) {
-        return call.replyBy(idField, items.filter(call.filter(sample)));
     }
 
     /** The status is the health, for load balancers that ask. */

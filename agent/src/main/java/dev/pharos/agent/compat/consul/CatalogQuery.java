@@ -18,6 +18,7 @@ import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.runtime.http.HttpService.Reply;
+import dev.pharos.runtime.text.JsonBuilder;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -45,18 +46,12 @@ final class CatalogQuery {
     static final JsonObject CHECK = opened(checks(SAMPLE).get(0));
 
     private static final Map<Kind, JsonObject> SAMPLES = Map.of(
-            Kind.HEALTH_SERVICE,
-            opened(health(SAMPLE)),
-            Kind.CATALOG_SERVICE,
-            opened(flat(SAMPLE)),
-            Kind.SERVICES,
-            opened(flat(SAMPLE)),
-            Kind.NODES,
-            opened(SAMPLE.shown().node().toJson("Meta", 0, 0)),
-            Kind.NODE,
-            SERVICE,
-            Kind.NODE_SERVICES,
-            SERVICE);
+            Kind.HEALTH_SERVICE, opened(health(SAMPLE)),
+            Kind.CATALOG_SERVICE, opened(flat(SAMPLE)),
+            Kind.SERVICES, opened(flat(SAMPLE)),
+            Kind.NODES, opened(SAMPLE.shown().node().toJson("Meta", 0, 0)),
+            Kind.NODE, SERVICE,
+            Kind.NODE_SERVICES, SERVICE);
 
     /** The paths below {@code /v1/}. */
     enum Kind {
@@ -224,14 +219,7 @@ final class CatalogQuery {
             Stream<Listed> ofServices = own.stream()
                     .flatMap(entry -> entry.shown().checks().stream()
                             .filter(check -> shared.stream().noneMatch(check::isSameOfNode))
-                            .map(check -> new Listed(
-                                    check.isOfNode()
-                                            ? check.forService(
-                                                    entry.shown().service().id())
-                                            : check,
-                                    entry.shown().service(),
-                                    entry.createIndex(),
-                                    entry.modifyIndex())));
+                            .map(check -> Listed.of(check, entry)));
             return Stream.concat(ofNode, ofServices)
                     .sorted(Comparator.comparing(listed -> listed.check().id()))
                     .map(listed -> listed.check()
@@ -239,7 +227,13 @@ final class CatalogQuery {
         });
     }
 
-    private record Listed(ConsulCheck check, @Nullable ConsulService service, long createIndex, long modifyIndex) {}
+    private record Listed(ConsulCheck check, @Nullable ConsulService service, long createIndex, long modifyIndex) {
+        static Listed of(ConsulCheck check, Entry entry) {
+            ConsulService service = entry.shown().service();
+            ConsulCheck own = check.isOfNode() ? check.forService(service.id()) : check;
+            return new Listed(own, service, entry.createIndex(), entry.modifyIndex());
+        }
+    }
 
     /** Scripts expect the name {@code consul}. It has no instances here. */
     private JsonElement names(List<Entry> entries, boolean hasOwnName) {
@@ -272,14 +266,12 @@ final class CatalogQuery {
     }
 
     private static JsonObject service(Entry entry) {
-        JsonObject json = entry.shown().service().toJson();
-        json.add(
-                "Proxy",
-                object("MeshGateway", Map.of()).with("Expose", Map.of()).build());
-        json.add("Connect", new JsonObject());
-        json.addProperty("CreateIndex", entry.createIndex());
-        json.addProperty("ModifyIndex", entry.modifyIndex());
-        return json;
+        return JsonBuilder.copyOf(entry.shown().service().toJson())
+                .with("Proxy", object("MeshGateway", Map.of()).with("Expose", Map.of()))
+                .with("Connect", Map.of())
+                .with("CreateIndex", entry.createIndex())
+                .with("ModifyIndex", entry.modifyIndex())
+                .build();
     }
 
     private static List<JsonObject> checks(Entry entry) {

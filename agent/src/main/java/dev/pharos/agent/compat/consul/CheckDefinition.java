@@ -114,18 +114,11 @@ record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Ta
                 deregisterAfter.isZero()
                         ? deregisterAfter
                         : Collections.max(List.of(deregisterAfter, MIN_DEREGISTER_AFTER)));
-        // These have no effect here, or none on this type.
-        Stream.of(
-                        "ServiceID",
-                        "Token",
-                        "OutputMaxSize",
-                        "FailuresBeforeWarning",
-                        "Method",
-                        "Header",
-                        "Body",
-                        "TLSSkipVerify",
-                        "DisableRedirects",
-                        "GRPCUseTLS")
+        // These have no effect here.
+        Stream.of("ServiceID", "Token", "OutputMaxSize", "FailuresBeforeWarning")
+                .forEach(fields::value);
+        // These have none on other types than their own.
+        Stream.of("Method", "Header", "Body", "TLSSkipVerify", "DisableRedirects", "GRPCUseTLS")
                 .forEach(fields::value);
         fields.refuseOthers();
         return check;

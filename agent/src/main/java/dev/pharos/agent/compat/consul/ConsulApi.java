@@ -1,6 +1,7 @@
 package dev.pharos.agent.compat.consul;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.GuardedView;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -67,57 +67,52 @@ public final class ConsulApi implements HttpService.Handler {
 
     private record Members(String leader, List<String> peers) {}
 
-    private final CompatibilityServer front;
+    private final CompatibilityServer server;
     private final Client cluster;
     private final LocalServices local;
     private final ParkedQueries parked;
     private final Map<String, IndexedCatalog> catalogs = new HashMap<>();
     private final List<Route> routes = new ArrayList<>();
-    private CompletableFuture<Members> members = CompletableFuture.completedFuture(new Members("", List.of()));
+    private CompletableFuture<Members> members = completedFuture(new Members("", List.of()));
     private long membersAskedAt = System.nanoTime() - STATUS_LIFETIME_NANOS;
 
     /**
-     * Creates the API. Call it on the front's event loop.
+     * Creates the API. Call it on the server's event loop.
      *
      * @param cluster the agent's own client, which is only asked for the members
      */
-    public ConsulApi(CompatibilityServer front, Client cluster, LocalServices local) {
-        this.front = front;
+    public ConsulApi(CompatibilityServer server, Client cluster, LocalServices local) {
+        this.server = server;
         this.cluster = cluster;
         this.local = local;
-        this.parked = new ParkedQueries(front.loop());
-        front.metrics().add("consul_blocked_queries", "Blocking queries that wait for a change.", parked::size);
-        front.memory().budget().measure("registrations", AgentMemoryPlan.REGISTRATION_BYTES, local::heapBytes);
-        front.onRightsChange(() -> catalogs.values().forEach(IndexedCatalog::raiseAll));
-        Future<?> unused = front.loop()
-                .scheduleWithFixedDelay(this::reviewOwners, REVIEW_SECONDS, REVIEW_SECONDS, TimeUnit.SECONDS);
-        GuardedView view = catalog(front.registry().site()).view();
-        AgentEndpoints agent = new AgentEndpoints(local, front.registry().keys(), view);
-        KeyEndpoints keys = new KeyEndpoints(front, parked, view);
+        this.parked = new ParkedQueries(server.loop());
+        server.metrics().add("consul_blocked_queries", "Blocking queries that wait for a change.", parked::size);
+        server.memory().budget().measure("registrations", AgentMemoryPlan.REGISTRATION_BYTES, local::heapBytes);
+        server.onRightsChange(() -> catalogs.values().forEach(IndexedCatalog::raiseAll));
+        detach(server.loop()
+                .scheduleWithFixedDelay(this::reviewOwners, REVIEW_SECONDS, REVIEW_SECONDS, TimeUnit.SECONDS));
+        GuardedView view = catalog(server.registry().site()).view();
+        AgentEndpoints agent = new AgentEndpoints(local, server.registry().keys(), view);
+        KeyEndpoints keys = new KeyEndpoints(server, parked, view);
         for (CatalogQuery.Kind kind : CatalogQuery.Kind.values()) {
             route("GET", kind.route, call -> query(kind, call, call.parseWait()));
         }
         route("GET PUT DELETE", "kv/", call -> keys.handle(call, siteOf(call)));
-        route(
-                "GET",
-                "catalog/datacenters",
-                call -> CompletableFuture.completedFuture(call.reply(JsonBuilder.toJson(sites()))));
+        route("GET", "catalog/datacenters", call -> completedFuture(call.reply(JsonBuilder.toJson(sites()))));
         AGENT_CHANGES.forEach(path ->
                 route("PUT", "agent/" + path, call -> onAgent(call, () -> agent.change(path, call))));
-        AGENT_READS.forEach(path -> route(
-                "GET",
-                "agent/" + path,
-                call -> onAgent(call, () -> CompletableFuture.completedFuture(agent.read(path, call)))));
+        AGENT_READS.forEach(path ->
+                route("GET", "agent/" + path, call -> onAgent(call, () -> completedFuture(agent.read(path, call)))));
     }
 
     /** Only a rejection by the cluster ends a registration. An outage or an overload does not. */
     private void reviewOwners() {
         detach(CompletableFuture.supplyAsync(local::tokens, local.thread())
-                .thenAcceptAsync(tokens -> tokens.forEach(this::reviewOwner), front.loop()));
+                .thenAcceptAsync(tokens -> tokens.forEach(this::reviewOwner), server.loop()));
     }
 
     private void reviewOwner(String token) {
-        detach(front.userOf(token)
+        detach(server.userOf(token)
                 .whenCompleteAsync(
                         (user, failure) -> {
                             if (failure == null
@@ -135,7 +130,7 @@ public final class ConsulApi implements HttpService.Handler {
 
     /** Without a client, there is no reason to do it, so the queue is no longer than the number of connections. */
     private CompletableFuture<Reply> onAgent(ConsulRequest call, Supplier<CompletableFuture<Reply>> task) {
-        return CompletableFuture.completedFuture(call.request())
+        return completedFuture(call.request())
                 .thenComposeAsync(
                         request ->
                                 request.abandoned().isDone() ? CompletableFuture.failedFuture(abandoned()) : task.get(),
@@ -186,10 +181,8 @@ public final class ConsulApi implements HttpService.Handler {
         if (path.equals("/v1/status/leader") || path.equals("/v1/status/peers")) {
             requireMethod(request, List.of("GET"));
             return members()
-                    .thenApply(known -> Reply.json(
-                            200,
-                            JsonBuilder.toJson(path.endsWith("leader") ? known.leader() : known.peers())
-                                    .toString()));
+                    .thenApply(known -> JsonBuilder.toJson(path.endsWith("leader") ? known.leader() : known.peers()))
+                    .thenApply(json -> Reply.json(200, json.toString()));
         }
         Route route =
                 routes.stream().filter(each -> each.matches(path)).findFirst().orElseThrow(() -> unknownPath(path));
@@ -197,16 +190,14 @@ public final class ConsulApi implements HttpService.Handler {
         Stream.of("ns", "partition", "peer")
                 .forEach(name -> ConsulRequest.requireDefault(
                         name, request.parameter(name).orElse("")));
-        return user(request)
-                .thenCompose(user -> route.action()
-                        .apply(new ConsulRequest(
-                                request, user, path.substring(route.path().length()))));
+        String argument = path.substring(route.path().length());
+        return user(request).thenCompose(user -> route.action().apply(new ConsulRequest(request, user, argument)));
     }
 
     private CompletableFuture<User> user(Request request) {
         String token =
                 request.parameter("token").filter(given -> !given.isEmpty()).orElse(request.header("X-Consul-Token"));
-        return front.user(request, token).exceptionally(ConsulApi::asForbidden);
+        return server.user(request, token).exceptionally(ConsulApi::asForbidden);
     }
 
     private static void requireMethod(Request request, List<String> methods) {
@@ -235,13 +226,13 @@ public final class ConsulApi implements HttpService.Handler {
     }
 
     private String siteOf(ConsulRequest call) {
-        return call.text("dc").isEmpty() ? front.registry().site() : GuardedView.fold(call.text("dc"));
+        return call.text("dc").isEmpty() ? server.registry().site() : GuardedView.fold(call.text("dc"));
     }
 
     private List<String> sites() {
         return Stream.concat(
-                        Stream.of(front.registry().site()),
-                        front.registry().links().get().stream()
+                        Stream.of(server.registry().site()),
+                        server.registry().links().get().stream()
                                 .map(SiteLink::site)
                                 .sorted())
                 .distinct()
@@ -249,16 +240,16 @@ public final class ConsulApi implements HttpService.Handler {
     }
 
     private IndexedCatalog catalog(String site) {
-        return catalogs.computeIfAbsent(site, first -> new IndexedCatalog(site, front, parked));
+        return catalogs.computeIfAbsent(site, first -> new IndexedCatalog(site, server, parked));
     }
 
     private CompletableFuture<Reply> query(CatalogQuery.Kind kind, ConsulRequest call, ConsulRequest.Wait wait) {
         String site = siteOf(call);
         IndexedCatalog catalog = catalog(site);
         GuardedView view = catalog.view();
-        DiscoveryKeys keys = site.equals(front.registry().site())
-                ? front.registry().keys()
-                : new SiteKeys(site).copyOf(front.registry().keys());
+        DiscoveryKeys keys = site.equals(server.registry().site())
+                ? server.registry().keys()
+                : new SiteKeys(site).copyOf(server.registry().keys());
         CatalogQuery query = new CatalogQuery(kind, call, keys, local.node());
         IndexedCatalog.Topic topic = query.topic(site);
         return (wait.isConsistent() ? view.sync().thenCompose(synced -> view.current()) : view.current())
@@ -274,7 +265,7 @@ public final class ConsulApi implements HttpService.Handler {
                                         kind, new ConsulRequest(call.request(), user, call.argument()), wait.ended()));
                     }
                     Map<String, String> headers = ConsulRequest.headers(index, view.absence());
-                    return front.answers()
+                    return server.answers()
                             .get(call.question(site, 0), index, () -> query.answer(state))
                             .thenApply(reply -> reply.with(headers));
                 });

@@ -39,17 +39,9 @@ record ConsulCheck(String id, String name, String notes, String type, Health hea
                 ? "Maintenance mode is enabled for this " + (isOfNode ? "node" : "service")
                         + ", but no reason was provided. This is a default message."
                 : reason;
-        return isOfNode
-                ? new ConsulCheck(
-                        "_node_maintenance", "Node Maintenance Mode", notes, MAINTENANCE, Health.FAILING, "", true)
-                : new ConsulCheck(
-                        "_service_maintenance:" + serviceId,
-                        "Service Maintenance Mode",
-                        notes,
-                        MAINTENANCE,
-                        Health.FAILING,
-                        "",
-                        false);
+        String id = isOfNode ? "_node_maintenance" : "_service_maintenance:" + serviceId;
+        String name = isOfNode ? "Node Maintenance Mode" : "Service Maintenance Mode";
+        return new ConsulCheck(id, name, notes, MAINTENANCE, Health.FAILING, "", isOfNode);
     }
 
     static Health parseStatus(String status) {
@@ -88,35 +80,30 @@ record ConsulCheck(String id, String name, String notes, String type, Health hea
     }
 
     JsonObject toStored() {
-        JsonObject json = ownFields();
-        if (isOfNode) {
-            json.addProperty("OfNode", true);
-        }
-        return json;
+        return (isOfNode ? ownFields().with("OfNode", true) : ownFields()).build();
     }
 
-    private JsonObject ownFields() {
+    private JsonBuilder ownFields() {
         return object("CheckID", id)
                 .with("Name", name)
                 .with("Status", statusOf(health))
                 .with("Notes", notes)
                 .with("Output", output)
-                .with("Type", type)
-                .build();
+                .with("Type", type);
     }
 
     /** @param service left out for a check of the node */
     JsonObject toJson(String node, @Nullable ConsulService service, long createIndex, long modifyIndex) {
-        JsonObject json = ownFields();
         ConsulService own = isOfNode ? null : service;
-        json.addProperty("Node", node);
-        json.addProperty("ServiceID", own != null ? own.id() : "");
-        json.addProperty("ServiceName", own != null ? own.name() : "");
-        json.add("ServiceTags", JsonBuilder.toJson(own != null ? own.tags() : List.of()));
-        json.add("Definition", new JsonObject());
-        json.addProperty("CreateIndex", createIndex);
-        json.addProperty("ModifyIndex", modifyIndex);
-        return json;
+        return ownFields()
+                .with("Node", node)
+                .with("ServiceID", own != null ? own.id() : "")
+                .with("ServiceName", own != null ? own.name() : "")
+                .with("ServiceTags", own != null ? own.tags() : List.of())
+                .with("Definition", new JsonObject())
+                .with("CreateIndex", createIndex)
+                .with("ModifyIndex", modifyIndex)
+                .build();
     }
 
     /** The output may differ, because an instance gets a new one only with its next change. */
@@ -127,6 +114,11 @@ record ConsulCheck(String id, String name, String notes, String type, Health hea
     /** Returns a check of the node as one of a service. */
     ConsulCheck forService(String serviceId) {
         return new ConsulCheck(OF_NODE + serviceId + ":" + id, name, notes, type, health, output, false);
+    }
+
+    /** Returns this state as one that an operator has given to a service. */
+    ConsulCheck asOverride(String serviceId) {
+        return new ConsulCheck("_override:" + serviceId, "Operator's override", "", "", health, output, false);
     }
 
     /** Whether an agent could have given this check to a service. Some ids have a meaning for other services. */

@@ -4,7 +4,6 @@ import static dev.pharos.runtime.text.JsonBuilder.object;
 
 import com.google.gson.JsonObject;
 import dev.pharos.agent.compat.JsonFields;
-import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.agent.compat.consul.ConsulService.Address;
 import dev.pharos.agent.compat.consul.ConsulService.Weights;
 import dev.pharos.discovery.health.probe.Health;
@@ -14,6 +13,7 @@ import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.SiteShare;
+import dev.pharos.runtime.text.JsonBuilder;
 import io.netty.util.NetUtil;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -30,7 +30,6 @@ import java.util.UUID;
 
 /** Translates between an instance of the registry and Consul's node, service and checks. */
 record ConsulInstance(Node node, ConsulService service, List<ConsulCheck> checks) {
-    private static final String NODE = "node";
     private static final String SECURE_PORT = "https";
 
     /** Spring Cloud Consul's key for an instance with TLS. */
@@ -79,7 +78,7 @@ record ConsulInstance(Node node, ConsulService service, List<ConsulCheck> checks
         Map<String, String> metadata = new HashMap<>(service.meta());
         metadata.keySet()
                 .removeAll(Set.of(InstanceAttributes.SITE, InstanceAttributes.HEALTH, InstanceAttributes.WAN_ADDRESS));
-        metadata.put(NODE, node.name());
+        metadata.put(InstanceAttributes.NODE, node.name());
         reason().ifPresent(reason -> metadata.put(InstanceAttributes.HEALTH, reason));
         Address wan = service.taggedAddresses().get("wan");
         if (wan != null && !wan.host().isEmpty()) {
@@ -87,32 +86,22 @@ record ConsulInstance(Node node, ConsulService service, List<ConsulCheck> checks
                     InstanceAttributes.WAN_ADDRESS,
                     NetUtil.toSocketAddressString(wan.host(), wan.port()).replaceFirst(":0$", ""));
         }
-        JsonObject origin = object(
-                        "consul",
-                        object("NodeAddress", node.address())
-                                .with("Service", service.toJson())
-                                .with(
-                                        "Checks",
-                                        checks.stream()
-                                                .map(ConsulCheck::toStored)
-                                                .toList()))
-                .build();
+        JsonBuilder origin = object("NodeAddress", node.address())
+                .with("Service", service.toJson())
+                .with("Checks", checks.stream().map(ConsulCheck::toStored).toList());
         int port = service.address().port();
+        String portName = "true".equals(metadata.get(SECURE)) ? SECURE_PORT : RegistrationRequest.MAIN_PORT;
         return new ServiceInstance(
                 service.name(),
                 idInRegistry(node, service.id()),
                 host(),
-                port == 0
-                        ? Map.of()
-                        : Map.of(
-                                "true".equals(metadata.get(SECURE)) ? SECURE_PORT : RegistrationRequest.MAIN_PORT,
-                                port),
+                port == 0 ? Map.of() : Map.of(portName, port),
                 new InstanceAttributes(
                         metadata.getOrDefault("zone", zone),
                         metadata.getOrDefault("version", ""),
                         new HashSet<>(service.tags()),
                         metadata,
-                        origin.toString()),
+                        object("consul", origin).toString()),
                 weightInRegistry(status),
                 status,
                 registeredAt);
@@ -156,7 +145,7 @@ record ConsulInstance(Node node, ConsulService service, List<ConsulCheck> checks
      */
     static ConsulInstance of(ServiceInstance instance, String site, int unit) {
         Node node = new Node(
-                instance.attributes().metadata().getOrDefault(NODE, instance.host()),
+                instance.attributes().metadata().getOrDefault(InstanceAttributes.NODE, instance.host()),
                 instance.host(),
                 instance.site().equals(SiteShare.LOCAL) ? site : instance.site());
         return asRegistered(instance, node)
@@ -166,25 +155,17 @@ record ConsulInstance(Node node, ConsulService service, List<ConsulCheck> checks
     }
 
     private static Optional<ConsulInstance> asRegistered(ServiceInstance instance, Node node) {
-        if (!instance.attributes().origin().startsWith("{\"consul\":")) {
-            return Optional.empty();
-        }
-        try {
-            JsonFields origin = JsonFields.parse(instance.attributes().origin()).object("consul");
-            return Optional.of(new ConsulInstance(
-                            new Node(node.name(), origin.text("NodeAddress"), node.site()),
-                            ConsulService.parse(origin.object("Service")),
-                            origin.objects("Checks").stream()
-                                    .map(ConsulCheck::fromStored)
-                                    .toList()))
-                    .filter(registered -> registered.service.name().equals(instance.service())
-                            && registered.checks.size() <= MAX_CHECKS
-                            && registered.checks.stream()
-                                    .allMatch(check -> check.isPossibleFor(registered.service.id())));
-        } catch (RefusedException malformed) {
-            // Whoever may register can write any origin.
-            return Optional.empty();
-        }
+        return JsonFields.parseOrigin(instance, "consul", origin -> fromOrigin(origin, node))
+                .filter(registered -> registered.service.name().equals(instance.service())
+                        && registered.checks.size() <= MAX_CHECKS
+                        && registered.checks.stream().allMatch(check -> check.isPossibleFor(registered.service.id())));
+    }
+
+    private static ConsulInstance fromOrigin(JsonFields origin, Node node) {
+        return new ConsulInstance(
+                new Node(node.name(), origin.text("NodeAddress"), node.site()),
+                ConsulService.parse(origin.object("Service")),
+                origin.objects("Checks").stream().map(ConsulCheck::fromStored).toList());
     }
 
     /** Applies what operators, links and failover have changed. */
@@ -197,17 +178,7 @@ record ConsulInstance(Node node, ConsulService service, List<ConsulCheck> checks
         List<ConsulCheck> shown = new ArrayList<>(instance.status().compareTo(own) < 0 ? List.of() : checks);
         if (instance.status() != own || (instance.weight() == 0 && !isSameWeight)) {
             ConsulCheck added = checkOf(instance, id);
-            shown.add(
-                    added.type().equals(ConsulCheck.MAINTENANCE)
-                            ? added
-                            : new ConsulCheck(
-                                    "_override:" + id,
-                                    "Operator's override",
-                                    "",
-                                    "",
-                                    added.health(),
-                                    added.output(),
-                                    false));
+            shown.add(added.type().equals(ConsulCheck.MAINTENANCE) ? added : added.asOverride(id));
         }
         Weights weights = isSameWeight && unit > 1 ? service.weights() : weightsOf(instance, unit);
         return new ConsulInstance(node, service.with(id, address, weights), shown);
@@ -227,7 +198,7 @@ record ConsulInstance(Node node, ConsulService service, List<ConsulCheck> checks
         Map<String, String> meta = new TreeMap<>(Map.of("zone", attributes.zone(), "version", attributes.version()));
         meta.values().removeIf(String::isEmpty);
         meta.putAll(attributes.metadata());
-        meta.keySet().removeAll(Set.of(NODE, InstanceAttributes.HEALTH));
+        meta.keySet().removeAll(Set.of(InstanceAttributes.NODE, InstanceAttributes.HEALTH));
         if (instance.ports().keySet().stream().limit(1).anyMatch(SECURE_PORT::equals)) {
             meta.put(SECURE, "true");
         }

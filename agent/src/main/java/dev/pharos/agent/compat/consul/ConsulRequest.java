@@ -127,9 +127,9 @@ record ConsulRequest(Request request, User user, String argument) {
         return reply("[", items.map(item -> gson().toJson(item)), "]");
     }
 
-    /** Writes an object that has each item under one of its own fields. Thread-safe. */
-    Reply replyBy(String field, Stream<JsonObject> items) {
-        return reply("{", items.map(item -> item.get(field) + ":" + gson().toJson(item)), "}");
+    /** Writes an object that has each item under one of its own fields, if it passes the {@link #filter}. */
+    Reply replyBy(String field, JsonObject sample, Stream<JsonObject> items) {
+        return reply("{", items.filter(filter(sample)).map(item -> item.get(field) + ":" + gson().toJson(item)), "}");
     }
 
     private Gson gson() {
@@ -153,13 +153,9 @@ record ConsulRequest(Request request, User user, String argument) {
     /** @param absence for how long the cluster has been away */
     static Map<String, String> headers(long index, Duration absence) {
         return Map.of(
-                "X-Consul-Index",
-                Long.toString(index),
-                "X-Consul-KnownLeader",
-                Boolean.toString(absence.isZero()),
-                "X-Consul-Effective-Consistency",
-                absence.isZero() ? "leader" : "stale",
-                "X-Consul-LastContact",
-                Long.toString(absence.toMillis()));
+                "X-Consul-Index", Long.toString(index),
+                "X-Consul-KnownLeader", Boolean.toString(absence.isZero()),
+                "X-Consul-Effective-Consistency", absence.isZero() ? "leader" : "stale",
+                "X-Consul-LastContact", Long.toString(absence.toMillis()));
     }
 }

@@ -1,6 +1,7 @@
 package dev.pharos.agent.compat.consul;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -106,8 +107,8 @@ final class FollowedKeys {
     private int runningReads;
 
     /** @param view tells whether the cluster is away */
-    FollowedKeys(CompatibilityServer front, ParkedQueries parked, GuardedView view) {
-        this.loop = front.loop();
+    FollowedKeys(CompatibilityServer server, ParkedQueries parked, GuardedView view) {
+        this.loop = server.loop();
         this.parked = parked;
         this.view = view;
         this.followers = Caffeine.newBuilder()
@@ -119,7 +120,7 @@ final class FollowedKeys {
                 .<Selection, Follower>evictionListener(
                         (selection, follower, cause) -> loop.execute(Objects.requireNonNull(follower)::forget))
                 .build();
-        front.memory().measure("followed-keys", followers);
+        server.memory().measure("followed-keys", followers);
     }
 
     /** Reads a key and its flags, or a prefix. */
@@ -183,7 +184,7 @@ final class FollowedKeys {
         private boolean isRefreshQueued;
         private boolean isForgotten;
         private @Nullable Watcher watcher;
-        private Future<?> idleStop = CompletableFuture.completedFuture(null);
+        private Future<?> idleStop = completedFuture(null);
 
         private Follower(Selection selection) {
             this.selection = selection;
@@ -195,18 +196,18 @@ final class FollowedKeys {
                     && listing.index() == wait.index()
                     && call.user().rights().mayRead(selection.keys());
             CompletableFuture<Listing> first = isKnown
-                    ? CompletableFuture.completedFuture(listing)
+                    ? completedFuture(listing)
                     : readOrKeep(call, wait.isStale()).thenCompose(read -> compareWith(wait.index(), read));
             return first.thenCompose(known -> {
                 isIndexShown = true;
                 if (latest().index() > wait.index()) {
-                    return CompletableFuture.completedFuture(latest());
+                    return completedFuture(latest());
                 }
                 CompletableFuture<Void> woken = parked.park(this, wait, call.request());
                 watch();
                 return woken.whenComplete((done, gone) -> stopWatchSoon())
                         .thenCompose(done -> latest().index() > wait.index()
-                                ? CompletableFuture.completedFuture(latest())
+                                ? completedFuture(latest())
                                 : readOrKeep(call, !wait.isConsistent()));
             });
         }
@@ -219,10 +220,10 @@ final class FollowedKeys {
             boolean mayKeep =
                     acceptsOld && listing != null && call.user().rights().mayRead(selection.keys());
             if (mayKeep && !view.absence().isZero()) {
-                return CompletableFuture.completedFuture(latest());
+                return completedFuture(latest());
             }
             return read().exceptionallyCompose(failure -> mayKeep && CompatibilityServer.isOutage(failure)
-                    ? CompletableFuture.completedFuture(latest())
+                    ? completedFuture(latest())
                     : CompletableFuture.failedFuture(failure));
         }
 
@@ -238,13 +239,10 @@ final class FollowedKeys {
                     || index < read.lastPut()
                     || index > read.revision()
                     || (index < read.index() && isIndexShown)) {
-                return CompletableFuture.completedFuture(read);
+                return completedFuture(read);
             }
-            return selection
-                    .client()
-                    .kv()
-                    .async()
-                    .get(Get.range(selection.keys()).countOnly().atRevision(index))
+            AsyncKv kv = selection.client().kv().async();
+            return kv.get(Get.range(selection.keys()).countOnly().atRevision(index))
                     .handleAsync(
                             (then, compacted) -> {
                                 boolean isSame = compacted == null
@@ -340,14 +338,11 @@ final class FollowedKeys {
             if (isForgotten) {
                 detach(loop.schedule(this::forget, RETRY_SECONDS, TimeUnit.SECONDS));
             } else if (watcher == null) {
-                watcher = selection
-                        .client()
-                        .watchAsync(
-                                WatchOptions.range(selection.keys())
-                                        .fromRevision(latest().revision() + 1)
-                                        .failOnCompaction()
-                                        .withMaxRevisionBytes(AgentMemoryPlan.MAX_KEY_READ_BYTES),
-                                new Changes());
+                WatchOptions options = WatchOptions.range(selection.keys())
+                        .fromRevision(latest().revision() + 1)
+                        .failOnCompaction()
+                        .withMaxRevisionBytes(AgentMemoryPlan.MAX_KEY_READ_BYTES);
+                watcher = selection.client().watchAsync(options, new Changes());
             }
         }
 
@@ -395,14 +390,13 @@ final class FollowedKeys {
         private void stopWatchSoon() {
             if (!parked.isWaitedFor(this)) {
                 idleStop.cancel(false);
-                idleStop = loop.schedule(
-                        () -> {
-                            if (!parked.isWaitedFor(this)) {
-                                stopWatch();
-                            }
-                        },
-                        LINGER_SECONDS,
-                        TimeUnit.SECONDS);
+                idleStop = loop.schedule(this::stopWatchIfIdle, LINGER_SECONDS, TimeUnit.SECONDS);
+            }
+        }
+
+        private void stopWatchIfIdle() {
+            if (!parked.isWaitedFor(this)) {
+                stopWatch();
             }
         }
 

@@ -33,7 +33,11 @@ final class IndexedCatalog {
      */
     record Topic(String site, String name, boolean hasHealth) {}
 
-    record Indexes(long health, long catalog) {}
+    record Indexes(long health, long catalog) {
+        Indexes raise(boolean hasHealthChanged, boolean hasCatalogChanged, long index) {
+            return new Indexes(hasHealthChanged ? index : health, hasCatalogChanged ? index : catalog);
+        }
+    }
 
     /** @param unit that of the weights in {@code shown} */
     record Entry(ServiceInstance source, int unit, ConsulInstance shown, long createIndex, long modifyIndex) {}
@@ -76,10 +80,10 @@ final class IndexedCatalog {
 
     private State state;
 
-    IndexedCatalog(String site, CompatibilityServer front, ParkedQueries parked) {
+    IndexedCatalog(String site, CompatibilityServer server, ParkedQueries parked) {
         this.parked = parked;
         this.state = new State(site, Map.of(), new Indexes(0, 0), 0, 0, 0);
-        this.view = front.follow(site, this::onChange).orElseThrow(() -> ConsulApi.unknownSite(site));
+        this.view = server.follow(site, this::onChange).orElseThrow(() -> ConsulApi.unknownSite(site));
     }
 
     GuardedView view() {
@@ -123,13 +127,11 @@ final class IndexedCatalog {
             hasCatalogChanged |= after.indexes().catalog() == index;
             hasRemoval |= isGone && after.indexes().catalog() == index;
         }
-        Indexes all = new Indexes(
-                hasChanged ? index : state.indexes().health(),
-                hasCatalogChanged ? index : state.indexes().catalog());
+
         state = new State(
                 state.site(),
                 services,
-                all,
+                state.indexes().raise(hasChanged, hasCatalogChanged, index),
                 isFirst ? index : state.firstIndex(),
                 hasRemoval ? index : state.removalIndex(),
                 state.minIndex());
@@ -165,17 +167,9 @@ final class IndexedCatalog {
                         : entries(spellings.stream().map(ServiceSnapshot::withoutFailover), before.own(), index);
         boolean isTruncated = spellings.stream().anyMatch(ServiceSnapshot::isTruncated);
         Service after = new Service(all, own, before.indexes(), isTruncated);
-        return new Service(
-                all,
-                own,
-                new Indexes(
-                        isTruncated != before.isTruncated() || differs(before, after, shown -> shown)
-                                ? index
-                                : before.indexes().health(),
-                        differs(before, after, shown -> List.of(shown.node(), shown.service()))
-                                ? index
-                                : before.indexes().catalog()),
-                isTruncated);
+        boolean isOtherHealth = isTruncated != before.isTruncated() || differs(before, after, shown -> shown);
+        boolean isOtherCatalog = differs(before, after, shown -> List.of(shown.node(), shown.service()));
+        return new Service(all, own, before.indexes().raise(isOtherHealth, isOtherCatalog, index), isTruncated);
     }
 
     private static boolean differs(Service before, Service after, Function<ConsulInstance, Object> part) {

@@ -33,14 +33,14 @@ import java.util.concurrent.CompletableFuture;
 final class KeyEndpoints {
     private static final String CONTENT_POLICY = "Content-Security-Policy";
 
-    private final CompatibilityServer front;
+    private final CompatibilityServer server;
     private final GuardedView view;
     private final FollowedKeys followed;
 
-    KeyEndpoints(CompatibilityServer front, ParkedQueries parked, GuardedView view) {
-        this.front = front;
+    KeyEndpoints(CompatibilityServer server, ParkedQueries parked, GuardedView view) {
+        this.server = server;
         this.view = view;
-        this.followed = new FollowedKeys(front, parked, view);
+        this.followed = new FollowedKeys(server, parked, view);
     }
 
     CompletableFuture<Reply> handle(ConsulRequest call, String site) {
@@ -53,7 +53,7 @@ final class KeyEndpoints {
         require(
                 call.argument().indexOf('\0') < 0 && !call.argument().contains("\uFFFD"),
                 "Invalid key name: it must be UTF-8 without zeros");
-        Bytes prefix = Bytes.fromUtf8(site.equals(front.registry().site()) ? "" : copyPrefix(call, site));
+        Bytes prefix = Bytes.fromUtf8(site.equals(server.registry().site()) ? "" : copyPrefix(call, site));
         Bytes key = prefix.concat(Bytes.fromUtf8(call.argument()));
         KeyRange keys = isPrefix ? KeyRange.prefix(key) : KeyRange.single(key);
         return switch (method) {
@@ -64,7 +64,7 @@ final class KeyEndpoints {
     }
 
     private String copyPrefix(ConsulRequest call, String site) {
-        List<SiteLink> links = front.registry().links().get().stream()
+        List<SiteLink> links = server.registry().links().get().stream()
                 .filter(link -> link.site().equals(site))
                 .toList();
         if (links.isEmpty()) {
@@ -85,7 +85,7 @@ final class KeyEndpoints {
         ConsulRequest.Wait wait = call.parseWait();
         FollowedKeys.Follower follower = followed.follow(call.user(), keys, !call.has("keys"));
         return follower.query(call, wait)
-                .thenCompose(listing -> front.answers()
+                .thenCompose(listing -> server.answers()
                         .get(
                                 call.question(follower.identity, listing.bytes()),
                                 listing.index(),
@@ -164,7 +164,7 @@ final class KeyEndpoints {
         require(
                 keys.isSingle()
                         || !keys.covers(KeyRange.prefix(
-                                Bytes.fromUtf8(front.registry().keys().rootPrefix()))),
+                                Bytes.fromUtf8(server.registry().keys().rootPrefix()))),
                 "that would also delete all services, which are keys here; name a longer prefix, or use etcdctl del");
         Bytes side = keys.key().concat(FollowedKeys.FLAGS);
         Txn delete = Txn.of(Delete.range(keys));

@@ -34,6 +34,7 @@ import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -143,10 +144,6 @@ public final class LocalServices implements AutoCloseable {
             return checks.values().stream().map(CheckDefinition::state).toList();
         }
 
-        private String name() {
-            return service == null ? "" : service.name();
-        }
-
         /** Returns the stored form without the checks' output. */
         private Bytes bare() {
             Entry bare = change(all ->
@@ -209,7 +206,7 @@ public final class LocalServices implements AutoCloseable {
     private final Table<String, ServiceKey, Runner> runners = HashBasedTable.create();
 
     /** Counts the reviews in a row at which the owner of a registration lacked the permission. */
-    private final Multiset<ServiceKey> doubted = HashMultiset.create();
+    private final Multiset<ServiceKey> failedReviews = HashMultiset.create();
 
     private final Map<String, Long> bytesByName = new ConcurrentHashMap<>();
 
@@ -234,7 +231,9 @@ public final class LocalServices implements AutoCloseable {
                     .toList();
         }
         // The node comes first, so that no instance leaves its maintenance for a moment.
-        saved.stream().sorted(Comparator.comparing(Entry::key)).forEach(entry -> thread.execute(() -> apply(entry)));
+        saved.stream()
+                .sorted(Comparator.comparing(Entry::key))
+                .forEach(entry -> thread.execute(() -> detach(apply(entry))));
     }
 
     private Optional<Entry> read(Path file) {
@@ -250,11 +249,7 @@ public final class LocalServices implements AutoCloseable {
             Files.move(file, fileOf(entry.key()), StandardCopyOption.ATOMIC_MOVE);
             return Optional.of(entry);
         } catch (IOException | RuntimeException unreadable) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "{0} is ignored; register its service again, or delete it: {1}",
-                    file,
-                    unreadable);
+            LOG.log(Level.WARNING, "{0} is ignored; register its service again, or delete it: {1}", file, unreadable);
             return Optional.empty();
         }
     }
@@ -311,8 +306,8 @@ public final class LocalServices implements AutoCloseable {
     CompletableFuture<?> register(
             User caller, ConsulService service, List<CheckDefinition> checks, boolean keepsOthers) {
         Optional<Entry> renamed = withId(service.id()).stream()
-                .filter(entry ->
-                        entry.owner().equals(caller.name()) && !entry.name().equals(service.name()))
+                .filter(entry -> entry.owner().equals(caller.name())
+                        && !entry.key().name().equals(service.name()))
                 .findAny();
         Entry before = Optional.ofNullable(entries.get(ServiceKey.of(service)))
                 .or(() -> renamed)
@@ -322,7 +317,7 @@ public final class LocalServices implements AutoCloseable {
             checks.forEach(check -> all.put(check.state().id(), withStateFrom(before, check)));
         });
         CompletableFuture<?> written = commit(next);
-        renamed.ifPresent(old -> deregister(old.key()));
+        renamed.ifPresent(old -> detach(deregister(old.key())));
         return written;
     }
 
@@ -392,14 +387,16 @@ public final class LocalServices implements AutoCloseable {
                     413, "the registration has " + length + " bytes with its checks, and the limit is " + maxLength);
         }
         if (next.service != null && !published.has(next.service)) {
-            requireShare("instances", published.count(next.name()) + 1, published.count() + 1, MAX_INSTANCES);
+            requireShare("instances", published.count(next.key().name()) + 1, published.count() + 1, MAX_INSTANCES);
         }
         Optional<Entry> before = Optional.ofNullable(entries.get(next.key()));
         long probes = next.probes() - before.map(Entry::probes).orElse(0L);
         if (probes > 0) {
             requireShare(
                     "checks that it runs itself",
-                    probes + probes(entry -> entry.name().equals(next.name())),
+                    probes
+                            + probes(entry ->
+                                    entry.key().name().equals(next.key().name())),
                     probes + probes(entry -> true),
                     MAX_PROBES);
         }
@@ -407,7 +404,7 @@ public final class LocalServices implements AutoCloseable {
         if (next.service != null && growth > 0) {
             requireShare(
                     "bytes of registrations",
-                    growth + bytesByName.getOrDefault(next.name(), 0L),
+                    growth + bytesByName.getOrDefault(next.key().name(), 0L),
                     growth + heapBytes(),
                     AgentMemoryPlan.REGISTRATION_BYTES);
         }
@@ -426,7 +423,7 @@ public final class LocalServices implements AutoCloseable {
     private void count(Entry entry, int sign) {
         if (entry.service != null) {
             bytesByName.merge(
-                    entry.name(), sign * entry.heapBytes(), (sum, more) -> sum + more == 0 ? null : sum + more);
+                    entry.key().name(), sign * entry.heapBytes(), (sum, more) -> sum + more == 0 ? null : sum + more);
         }
     }
 
@@ -488,11 +485,8 @@ public final class LocalServices implements AutoCloseable {
                 .map(probe -> HealthMonitor.start(key.id(), FlapDampingOptions.disabled(), List.of(probe)));
         runner.monitor.ifPresent(monitor -> monitor.addListener(state -> thread.execute(() -> {
             if (runners.get(key.id(), key.service()) == runner) {
-                detach(report(
-                        key.service(),
-                        key.id(),
-                        state.health(),
-                        state.checks().get(0).effective().reason()));
+                String output = state.checks().get(0).effective().reason();
+                detach(report(key.service(), key.id(), state.health(), output));
             }
         })));
         return runner;
@@ -519,19 +513,15 @@ public final class LocalServices implements AutoCloseable {
     }
 
     private void drop(ServiceKey service, String reason) {
-        LOG.log(System.Logger.Level.WARNING, "deregistering {0} of {1}: {2}", service.id(), service.name(), reason);
+        LOG.log(Level.WARNING, "deregistering {0} of {1}: {2}", service.id(), service.name(), reason);
         detach(deregister(service));
     }
 
     private void expire(Runner runner) {
         String output = definition(runner).state().output();
-        detach(setState(
-                runner,
-                Health.FAILING,
-                "TTL expired"
-                        + (output.isEmpty() || output.startsWith("TTL expired")
-                                ? ""
-                                : " (last output before timeout follows): " + output)));
+        boolean hasOutput = !output.isEmpty() && !output.startsWith("TTL expired");
+        String lastOutput = hasOutput ? " (last output before timeout follows): " + output : "";
+        detach(setState(runner, Health.FAILING, "TTL expired" + lastOutput));
     }
 
     private CheckDefinition definition(Runner runner) {
@@ -560,7 +550,7 @@ public final class LocalServices implements AutoCloseable {
         try {
             save(next);
         } catch (IOException failure) {
-            LOG.log(System.Logger.Level.WARNING, "can''t save the state of the check {0}: {1}", key.id(), failure);
+            LOG.log(Level.WARNING, "can''t save the state of the check {0}: {1}", key.id(), failure);
         }
         return written;
     }
@@ -592,11 +582,10 @@ public final class LocalServices implements AutoCloseable {
         }
         entries.remove(key);
         Future<?> unused = thread.schedule(() -> count(entry, -1), PublishedInstances.DRAIN_SECONDS, TimeUnit.SECONDS);
-        doubted.setCount(key, 0);
-        entry.checks()
-                .keySet()
-                .forEach(check ->
-                        Objects.requireNonNull(runners.remove(check, key)).stop());
+        failedReviews.setCount(key, 0);
+        for (String check : entry.checks().keySet()) {
+            Objects.requireNonNull(runners.remove(check, key)).stop();
+        }
         return published.remove(entry.service);
     }
 
@@ -621,13 +610,11 @@ public final class LocalServices implements AutoCloseable {
                 .toList()) {
             ServiceKey key = entry.key();
             if (user.filter(owner -> owner.rights().mayWrite(keysOf(key))).isPresent()) {
-                doubted.setCount(key, 0);
-            } else if (doubted.add(key, 1) + 1 >= REVIEWS_UNTIL_DROP) {
+                failedReviews.setCount(key, 0);
+            } else if (failedReviews.add(key, 1) + 1 >= REVIEWS_UNTIL_DROP) {
                 hasDropped = true;
-                drop(
-                        key,
-                        "its owner " + entry.owner()
-                                + (user.isEmpty() ? " was deleted or has a new password" : " may no longer write it"));
+                String problem = user.isEmpty() ? "was deleted or has a new password" : "may no longer write it";
+                drop(key, "its owner " + entry.owner() + " " + problem);
             }
         }
         if (hasDropped && user.isEmpty() && !tokens().contains(token)) {

@@ -3,7 +3,7 @@
  * documentation and from the answers of Consul 1.7.
  *
  * <p>As in Consul, a registration belongs to its agent, which runs its checks and keeps it on disk. That happens on the
- * thread of {@link LocalServices}; all else belongs to the event loop of the front.
+ * thread of {@link LocalServices}; all else belongs to the event loop of the server.
  */
 @NullMarked
 package dev.pharos.agent.compat.consul;

@@ -140,9 +140,9 @@ final class Applications {
     private long version;
     private State state = new State(Map.of(), List.of(), true, 0);
 
-    Applications(CompatibilityServer front) {
-        front.memory().budget().measure("eureka-changes", AgentMemoryPlan.EUREKA_CHANGE_BYTES, changedBytes::get);
-        this.view = front.follow(front.registry().site(), this::onChange).orElseThrow();
+    Applications(CompatibilityServer server) {
+        server.memory().budget().measure("eureka-changes", AgentMemoryPlan.EUREKA_CHANGE_BYTES, changedBytes::get);
+        this.view = server.follow(server.registry().site(), this::onChange).orElseThrow();
     }
 
     GuardedView view() {

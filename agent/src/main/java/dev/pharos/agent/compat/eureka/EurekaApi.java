@@ -43,7 +43,7 @@ public final class EurekaApi implements HttpService.Handler {
     private static final int MAX_FORWARDED_CHARS = 100;
     private static final int MAX_CLIENTS = 100_000;
 
-    private final CompatibilityServer front;
+    private final CompatibilityServer server;
     private final DiscoveryKeys keys;
     private final Applications applications;
 
@@ -57,11 +57,11 @@ public final class EurekaApi implements HttpService.Handler {
             .executor(Runnable::run)
             .build();
 
-    /** Creates the API. Call it on the front's event loop. */
-    public EurekaApi(CompatibilityServer front) {
-        this.front = front;
-        this.keys = front.registry().keys();
-        this.applications = new Applications(front);
+    /** Creates the API. Call it on the server's event loop. */
+    public EurekaApi(CompatibilityServer server) {
+        this.server = server;
+        this.keys = server.registry().keys();
+        this.applications = new Applications(server);
     }
 
     @Override
@@ -74,7 +74,7 @@ public final class EurekaApi implements HttpService.Handler {
             throw unknownPath();
         }
         List<String> path = List.of(SLASHES.split(request.path().substring(base.end())));
-        return front.user(request, "")
+        return server.user(request, "")
                 .thenCompose(user -> request.method().equals("GET")
                         ? applications.current(user).thenCompose(state -> read(request, user, path, state))
                         : change(request, user, path));
@@ -125,17 +125,14 @@ public final class EurekaApi implements HttpService.Handler {
                     return CompletableFuture.completedFuture(Reply.empty(404));
                 }
                 Stream<Entry> readable = application.instances().stream().filter(isReadable);
-                return front.answers()
-                        .get(
-                                question,
-                                application.version(),
-                                () -> path.size() == 2
-                                        ? format.application(readable.toList())
-                                        : instance(readable, path.get(2), format));
+                render = () -> path.size() == 2
+                        ? format.application(readable.toList())
+                        : instance(readable, path.get(2), format);
+                return server.answers().get(question, application.version(), render);
             }
             default -> throw unknownPath();
         }
-        return front.answers().get(question, state.version(), render).thenApply(reply -> {
+        return server.answers().get(question, state.version(), render).thenApply(reply -> {
             if (isDelta || path.size() == 1) {
                 recentClients.put(client, true);
             }
@@ -291,16 +288,16 @@ public final class EurekaApi implements HttpService.Handler {
             return AnswerWriter.renderTruncating(
                     listed.toList(),
                     entry -> entry.source.service(),
-                    entry -> (this == JSON ? entry.json() : entry.xml()).length(),
+                    entry -> textOf(entry).length(),
                     entries -> applications(entries.stream(), hash, version));
         }
 
         private Reply applications(Stream<Entry> listed, String hash, long version) {
             AnswerWriter text = new AnswerWriter();
-            text.write((this == JSON
-                            ? "{\"applications\":{\"versions__delta\":\"%d\",\"apps__hashcode\":\"%s\",\"application\":["
-                            : "<applications><versions__delta>%d</versions__delta><apps__hashcode>%s</apps__hashcode>")
-                    .formatted(version, hash));
+            String start = this == JSON
+                    ? "{\"applications\":{\"versions__delta\":\"%d\",\"apps__hashcode\":\"%s\",\"application\":["
+                    : "<applications><versions__delta>%d</versions__delta><apps__hashcode>%s</apps__hashcode>";
+            text.write(start.formatted(version, hash));
             String separator = "";
             for (List<Entry> entries : listed.collect(
                             Collectors.groupingBy(entry -> entry.app, TreeMap::new, Collectors.toList()))
@@ -315,19 +312,16 @@ public final class EurekaApi implements HttpService.Handler {
 
         private void write(List<Entry> entries, AnswerWriter text) {
             JsonPrimitive name = new JsonPrimitive(entries.get(0).app);
+            Stream<String> instances = entries.stream().map(this::textOf);
             if (this == JSON) {
-                text.writeAll(
-                        "{\"name\":" + name + ",\"instance\":[",
-                        entries.stream().map(Entry::json),
-                        ",",
-                        "]}");
+                text.writeAll("{\"name\":" + name + ",\"instance\":[", instances, ",", "]}");
             } else {
-                text.writeAll(
-                        "<application>" + EurekaXml.write("name", name),
-                        entries.stream().map(Entry::xml),
-                        "",
-                        "</application>");
+                text.writeAll("<application>" + EurekaXml.write("name", name), instances, "", "</application>");
             }
+        }
+
+        private String textOf(Entry entry) {
+            return this == JSON ? entry.json() : entry.xml();
         }
 
         private Reply reply(AnswerWriter text) {

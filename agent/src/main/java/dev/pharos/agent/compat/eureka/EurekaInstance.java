@@ -76,12 +76,7 @@ record EurekaInstance(JsonObject json) {
                 .with("securePort", parsePort(fields, "securePort", 7002, false))
                 .with("countryId", fields.number("countryId", 1, Integer.MAX_VALUE))
                 .with("dataCenterInfo", dataCenter)
-                .with(
-                        "leaseInfo",
-                        object(
-                                        "renewalIntervalInSecs",
-                                        seconds(lease, "renewalIntervalInSecs", DEFAULT_RENEWAL_SECONDS))
-                                .with("durationInSecs", seconds(lease, "durationInSecs", DEFAULT_LEASE_SECONDS)))
+                .with("leaseInfo", parseLease(lease))
                 .with("metadata", parseMetadata(fields.object("metadata")))
                 .build();
         OPTIONAL_TEXTS.stream().filter(fields::has).forEach(name -> json.addProperty(name, fields.text(name)));
@@ -119,6 +114,11 @@ record EurekaInstance(JsonObject json) {
 
     private static JsonObject port(long number, boolean isEnabled) {
         return object("$", number).with("@enabled", Boolean.toString(isEnabled)).build();
+    }
+
+    private static JsonBuilder parseLease(JsonFields lease) {
+        return object("renewalIntervalInSecs", seconds(lease, "renewalIntervalInSecs", DEFAULT_RENEWAL_SECONDS))
+                .with("durationInSecs", seconds(lease, "durationInSecs", DEFAULT_LEASE_SECONDS));
     }
 
     private static long seconds(JsonFields lease, String name, int ifZero) {
@@ -229,7 +229,7 @@ record EurekaInstance(JsonObject json) {
         }
         Map<String, String> metadata = metadata();
         metadata.remove(InstanceAttributes.SITE);
-        metadata.putIfAbsent("node", text("hostName"));
+        metadata.putIfAbsent(InstanceAttributes.NODE, text("hostName"));
         Set<String> tags = Stream.of(metadata.getOrDefault("tags", "").split(","))
                 .map(String::strip)
                 .filter(tag -> !tag.isEmpty())
@@ -282,19 +282,12 @@ record EurekaInstance(JsonObject json) {
 
     /** Returns an instance as it was registered here; empty if it was registered in another way. */
     static Optional<EurekaInstance> asRegistered(ServiceInstance instance) {
-        if (!instance.attributes().origin().startsWith("{\"eureka\":")) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(parse(
-                            JsonFields.parse(instance.attributes().origin()).object("eureka")))
-                    .map(registered -> registered
-                            .with("instanceId", instance.id())
-                            .with("app", instance.service().toUpperCase(Locale.ROOT)));
-        } catch (RefusedException malformed) {
-            // Whoever may register can write any origin.
-            return Optional.empty();
-        }
+        return JsonFields.parseOrigin(instance, "eureka", EurekaInstance::parse)
+                .map(registered -> registered.namedAs(instance));
+    }
+
+    private EurekaInstance namedAs(ServiceInstance instance) {
+        return with("instanceId", instance.id()).with("app", instance.service().toUpperCase(Locale.ROOT));
     }
 
     /**
@@ -336,12 +329,9 @@ record EurekaInstance(JsonObject json) {
     private static EurekaInstance describe(ServiceInstance instance) {
         InstanceAttributes attributes = instance.attributes();
         Map<String, String> metadata = new TreeMap<>(Map.of(
-                "zone",
-                attributes.zone(),
-                "version",
-                attributes.version(),
-                "tags",
-                String.join(",", attributes.tags())));
+                "zone", attributes.zone(),
+                "version", attributes.version(),
+                "tags", String.join(",", attributes.tags())));
         metadata.values().removeIf(String::isEmpty);
         metadata.putAll(attributes.metadata());
         long since = registeredMillis(instance);
@@ -351,8 +341,7 @@ record EurekaInstance(JsonObject json) {
                         .with("dataCenterInfo", Map.of("name", "MyOwn"))
                         .with("metadata", metadata)
                         .build()))
-                .with("instanceId", instance.id())
-                .with("app", instance.service().toUpperCase(Locale.ROOT))
+                .namedAs(instance)
                 .with("vipAddress", instance.service())
                 .with("secureVipAddress", instance.service())
                 .with("lastUpdatedTimestamp", Long.toString(since))

@@ -1,6 +1,7 @@
 package dev.pharos.agent.compat.eureka;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -44,8 +46,8 @@ final class InstanceWriter {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private static final int MAX_ATTEMPTS = 5;
-    private static final CompletableFuture<Boolean> UNKNOWN = CompletableFuture.completedFuture(false);
-    private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
+    private static final CompletableFuture<Boolean> UNKNOWN = completedFuture(false);
+    private static final CompletableFuture<Boolean> DONE = completedFuture(true);
 
     /** Spares each heartbeat the decoding of its instance. An entry ends when the view drops its pair. */
     private static final Cache<KeyValue, Long> LAST_DIRTY =
@@ -98,12 +100,17 @@ final class InstanceWriter {
                         result.map(CompletableFuture::completedFuture).orElseGet(() -> retrying(attempts - 1, change)));
     }
 
+    /** Repeats a change of an instance that was registered through this API. Completes with false for any other. */
+    private CompletableFuture<Boolean> changeStored(Function<Stored, CompletableFuture<Optional<Boolean>>> change) {
+        CompletableFuture<Optional<Boolean>> unknown = completedFuture(Optional.of(false));
+        return retrying(
+                MAX_ATTEMPTS,
+                () -> read().thenCompose(pair -> decode(pair).map(change).orElse(unknown)));
+    }
+
     private CompletableFuture<Optional<Boolean>> write(Optional<KeyValue> before, ServiceInstance next, long lease) {
-        return commitIfUnchanged(
-                key,
-                before,
-                Put.of(key, DiscoveryJsonCodec.encode(DiscoveryJsonCodec.requireReadable(next)))
-                        .withLease(lease));
+        Bytes value = DiscoveryJsonCodec.encode(DiscoveryJsonCodec.requireReadable(next));
+        return commitIfUnchanged(key, before, Put.of(key, value).withLease(lease));
     }
 
     /** The result is empty if the key has changed since it was read. */
@@ -154,7 +161,7 @@ final class InstanceWriter {
                     .thenCompose(
                             found -> found.filter(info -> info.keys().isEmpty()).isPresent()
                                     ? leases.revoke(lease)
-                                    : CompletableFuture.completedFuture(null)));
+                                    : completedFuture(null)));
         }
     }
 
@@ -197,14 +204,10 @@ final class InstanceWriter {
 
     /** Changes an instance that was registered through this API. */
     CompletableFuture<Boolean> update(UnaryOperator<EurekaInstance> change) {
-        return retrying(
-                MAX_ATTEMPTS,
-                () -> read().thenCompose(pair -> decode(pair)
-                        .map(stored -> write(
-                                pair,
-                                stamped(change.apply(stored.instance()), stored.registeredAt()),
-                                stored.pair().lease()))
-                        .orElseGet(() -> CompletableFuture.completedFuture(Optional.of(false)))));
+        return changeStored(stored -> {
+            ServiceInstance next = stamped(change.apply(stored.instance()), stored.registeredAt());
+            return write(Optional.of(stored.pair()), next, stored.pair().lease());
+        });
     }
 
     /** Sets the operator's status of any instance, or removes it. The weight of an override stays. */
@@ -231,25 +234,19 @@ final class InstanceWriter {
 
     /** Without the notice that it drains, consumers would take many cancellations for a mass loss. */
     CompletableFuture<Boolean> cancel() {
-        return retrying(
-                MAX_ATTEMPTS,
-                () -> read().thenCompose(pair -> decode(pair)
-                        .map(stored -> {
-                            ServiceInstance draining = stored.instance()
-                                    .toRegistry(stored.registeredAt())
-                                    .withStatus(InstanceStatus.DRAINING);
-                            long lease = stored.pair().lease();
-                            return kv.commit(Txn.when(Compare.unchanged(stored.pair()))
-                                            .then(Put.of(key, DiscoveryJsonCodec.encode(draining))
-                                                    .withLease(lease)))
-                                    .thenCompose(put -> kv.commit(Txn.when(Compare.modRevision(
-                                                    key, Compare.Operator.EQUAL, put.succeeded() ? put.revision() : -1))
-                                            .then(Delete.key(key))))
-                                    .thenApply(deleted -> {
-                                        dropUnused(lease);
-                                        return Optional.of(true).filter(done -> deleted.succeeded());
-                                    });
-                        })
-                        .orElseGet(() -> CompletableFuture.completedFuture(Optional.of(false)))));
+        return changeStored(stored -> {
+            ServiceInstance draining =
+                    stored.instance().toRegistry(stored.registeredAt()).withStatus(InstanceStatus.DRAINING);
+            long lease = stored.pair().lease();
+            Put drain = Put.of(key, DiscoveryJsonCodec.encode(draining)).withLease(lease);
+            return kv.commit(Txn.when(Compare.unchanged(stored.pair())).then(drain))
+                    .thenApply(put ->
+                            Compare.modRevision(key, Compare.Operator.EQUAL, put.succeeded() ? put.revision() : -1))
+                    .thenCompose(isDraining -> kv.commit(Txn.when(isDraining).then(Delete.key(key))))
+                    .thenApply(deleted -> {
+                        dropUnused(lease);
+                        return Optional.of(true).filter(done -> deleted.succeeded());
+                    });
+        });
     }
 }

@@ -19,6 +19,9 @@ public record InstanceAttributes(
     /** The metadata key for the reason why health checks give the instance no calls, or fewer. */
     public static final String HEALTH = "health";
 
+    /** The metadata key for the name of the machine that the instance runs on. */
+    public static final String NODE = "node";
+
     /** The metadata key for the address that callers in other sites use: {@code HOST} or {@code HOST:PORT}. */
     public static final String WAN_ADDRESS = "wan-address";
 

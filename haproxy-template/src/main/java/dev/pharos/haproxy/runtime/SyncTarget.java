@@ -1,7 +1,6 @@
-package dev.pharos.haproxy.sync;
+package dev.pharos.haproxy.runtime;
 
 import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult;
-import dev.pharos.haproxy.runtime.UpdatePlan;
 import java.util.List;
 
 /** The program that uses the rendered files, such as HAProxy. */
@@ -14,13 +13,13 @@ public interface SyncTarget extends AutoCloseable {
     UpdatePlan plan(String running, String wanted);
 
     /** Updates the program. The files must already be written. */
-    ApplyResult follow(UpdatePlan plan) throws InterruptedException;
+    ApplyResult apply(UpdatePlan plan) throws InterruptedException;
 
     /** Returns the differences between the running program and this text, as far as the program reports them. */
     List<String> drift(String wanted);
 
     /** Returns whether the program is running, as far as that is known. */
-    boolean isThere();
+    boolean isRunning();
 
     /** Returns whether this program starts the target, so that both have the same permissions and the same network. */
     default boolean isChild() {
