@@ -6,6 +6,7 @@ import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.client.Client;
+import dev.pharos.client.ConnectionFlags;
 import dev.pharos.runtime.process.ExitException;
 import java.util.HashMap;
 import java.util.List;
@@ -70,17 +71,19 @@ public final class MakeMirrorCommand implements Command {
     }
 
     /** Moves the values of {@code --dest-*} flags to the flags for the source, which configure a client. */
-    private static ParsedArguments destinationArguments(ParsedArguments arguments) {
+    static ParsedArguments destinationArguments(ParsedArguments arguments) {
         Map<String, String> values = new HashMap<>(arguments.values());
+        // The credentials for the source must never be sent to the destination.
+        ConnectionFlags.ALL.stream()
+                .map(ConnectionFlags.Definition::name)
+                .filter(flag -> !flag.endsWith("-timeout"))
+                .forEach(values::remove);
         for (String flag : DESTINATION_FLAGS) {
             values.remove(flag);
             if (arguments.isSet("dest-" + flag)) {
                 values.put(flag, arguments.string("dest-" + flag));
             }
         }
-        values.remove("discovery-srv");
-        values.remove("auth-jwt-token");
-        values.remove("insecure-skip-tls-verify");
         return new ParsedArguments(values, arguments.defaults(), arguments.positional(), arguments.countAfterDashes());
     }
 }
