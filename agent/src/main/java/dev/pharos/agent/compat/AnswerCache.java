@@ -1,6 +1,6 @@
 package dev.pharos.agent.compat;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -76,11 +76,11 @@ public final class AnswerCache {
         Account held = hold(tenant, question.heldBytes());
         Answer waiting = new Answer(version, reply, 0);
         answers.put(key, waiting);
-        detach(reply.whenComplete((done, failure) -> {
+        whenDone(reply, (done, failure) -> {
             held.close();
             int bytes = done == null ? 0 : done.body().remaining();
             answers.asMap().replace(key, waiting, new Answer(version, reply, bytes));
-        }));
+        });
         try {
             return reply.completeAsync(
                     () -> key.isCompressed() ? compress(render.get()) : render.get(), renderer.of(tenant));

@@ -1,6 +1,7 @@
 package dev.pharos.agent.compat;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.github.benmanes.caffeine.cache.Cache;
@@ -310,7 +311,7 @@ final class Users implements AutoCloseable {
                 CompletableFuture.delayedExecutor(REFRESH_WAIT_MILLIS, TimeUnit.MILLISECONDS, loop)
                         .execute(() -> answer.complete(old));
             }
-            detach(question.get().whenCompleteAsync((value, failure) -> onAnswer(value, failure, answer), loop));
+            whenDone(question.get(), (value, failure) -> onAnswer(value, failure, answer), loop);
         }
 
         /** A caller can make the members refuse logins as too many, and must not keep an old password that way. */

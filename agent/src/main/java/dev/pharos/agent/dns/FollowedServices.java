@@ -1,6 +1,7 @@
 package dev.pharos.agent.dns;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -156,24 +157,24 @@ public final class FollowedServices implements AutoCloseable {
     }
 
     private void measure() {
-        detach(client.kv()
-                .async()
-                .get(Get.prefix(options.storedKeys().rootPrefix()).countOnly())
-                .whenCompleteAsync(
-                        (found, failure) -> {
-                            if (isClosed) {
-                                return;
-                            }
-                            if (failure != null) {
-                                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, serial)
-                                        .execute(this::measure);
-                            } else if (found.count() <= options.maxCopiedKeys() && options.maxCopiedKeys() > 0) {
-                                stopFollowingOnDemand();
-                            } else {
-                                followOnDemand(found.count());
-                            }
-                        },
-                        serial));
+        whenDone(
+                client.kv()
+                        .async()
+                        .get(Get.prefix(options.storedKeys().rootPrefix()).countOnly()),
+                (found, failure) -> {
+                    if (isClosed) {
+                        return;
+                    }
+                    if (failure != null) {
+                        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, serial)
+                                .execute(this::measure);
+                    } else if (found.count() <= options.maxCopiedKeys() && options.maxCopiedKeys() > 0) {
+                        stopFollowingOnDemand();
+                    } else {
+                        followOnDemand(found.count());
+                    }
+                },
+                serial);
     }
 
     private void stopFollowingOnDemand() {
@@ -267,13 +268,16 @@ public final class FollowedServices implements AutoCloseable {
         CompletableFuture<Void> done =
                 new CompletableFuture<Void>().completeOnTimeout(null, SEARCH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         searches.put(name, new Search(now, done, previous == null ? OptionalLong.empty() : previous.absentAt()));
-        detach(client.kv()
-                .async()
-                .withTimeout(SEARCH_TIMEOUT)
-                .get(Get.prefix(options.storedKeys().servicePrefix(name)).countOnly())
-                .thenComposeAsync(
-                        found -> onFound(name, found.count(), new Search(now, done, OptionalLong.of(now))), serial)
-                .whenComplete((loaded, failure) -> done.complete(null)));
+        whenDone(
+                client.kv()
+                        .async()
+                        .withTimeout(SEARCH_TIMEOUT)
+                        .get(Get.prefix(options.storedKeys().servicePrefix(name))
+                                .countOnly())
+                        .thenComposeAsync(
+                                found -> onFound(name, found.count(), new Search(now, done, OptionalLong.of(now))),
+                                serial),
+                (loaded, failure) -> done.complete(null));
         detach(done.thenRun(searchPermits::release));
         return done;
     }

@@ -1,6 +1,6 @@
 package dev.pharos.agent.etcd;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.client.internal.channel.RequestStream;
@@ -237,9 +237,10 @@ final class PrefixView {
     }
 
     private <Q, A> void call(MethodDescriptor<Q, A> method, Q request, BiConsumer<@Nullable A, Throwable> callback) {
-        detach(upstream.channel()
-                .call(RpcRequest.idempotent(method, request, CALL_TIMEOUT))
-                .whenCompleteAsync(callback, upstream.loop()));
+        whenDone(
+                upstream.channel().call(RpcRequest.idempotent(method, request, CALL_TIMEOUT)),
+                callback,
+                upstream.loop());
     }
 
     private void retry(String problem) {

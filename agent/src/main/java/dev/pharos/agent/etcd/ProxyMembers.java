@@ -1,7 +1,7 @@
 package dev.pharos.agent.etcd;
 
 import static dev.pharos.runtime.text.JsonBuilder.object;
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -73,13 +73,13 @@ public final class ProxyMembers implements AutoCloseable {
                 .with("Metadata", metadata)
                 .toString();
         Put put = Put.of(options.prefix() + "/" + options.url(), entry).withLease(lease.id());
-        detach(client.kv().async().put(put).whenComplete((done, failure) -> {
+        whenDone(client.kv().async().put(put), (done, failure) -> {
             if (failure != null && !lease.lost().isDone()) {
                 LOG.log(Level.WARNING, "can''t register this proxy, still trying: {0}", failure.getMessage());
                 CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS)
                         .execute(() -> register(lease));
             }
-        }));
+        });
     }
 
     MemberListResponse list() {

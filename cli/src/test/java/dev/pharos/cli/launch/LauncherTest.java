@@ -200,10 +200,9 @@ class LauncherTest {
     void the_output_of_an_interrupted_build_is_not_trusted() throws IOException, InterruptedException {
         Path script = Launcher.install(folder.resolve("tree"), "pharos");
         Path half = folder.resolve("tree/common/wire/target/quick/classes/Half.class");
-        Map<String, String> interrupted = maven(
-                BUILDING
-                        + "mkdir -p common/wire/target/quick/classes\n"
-                        + ": >common/wire/target/quick/classes/Half.class\nkill $$\n");
+        Map<String, String> interrupted = maven(BUILDING
+                + "mkdir -p common/wire/target/quick/classes\n"
+                + ": >common/wire/target/quick/classes/Half.class\nkill $$\n");
         assertThat(Launcher.run(script, folder, interrupted).exitCode()).isEqualTo(1);
         assertThat(half).exists();
 

@@ -1,6 +1,6 @@
 package dev.pharos.client.internal;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -24,7 +24,8 @@ public final class CallbackDispatcher {
      */
     public <A> CompletableFuture<A> dispatch(CompletableFuture<A> source) {
         CompletableFuture<A> dispatched = new CompletableFuture<>();
-        detach(source.whenCompleteAsync(
+        whenDone(
+                source,
                 (value, failure) -> {
                     if (failure == null) {
                         dispatched.complete(value);
@@ -32,7 +33,7 @@ public final class CallbackDispatcher {
                         dispatched.completeExceptionally(failure);
                     }
                 },
-                executor));
+                executor);
         return Futures.propagateCancellation(source, dispatched);
     }
 

@@ -1,6 +1,6 @@
 package dev.pharos.client.internal;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.pharos.client.model.CallFailedException;
@@ -113,11 +113,11 @@ public final class Futures {
     /** Cancels the source when the derived future is cancelled, and returns the derived one. */
     public static <A> CompletableFuture<A> propagateCancellation(
             CompletableFuture<?> source, CompletableFuture<A> derived) {
-        detach(derived.whenComplete((value, failure) -> {
+        whenDone(derived, (value, failure) -> {
             if (derived.isCancelled()) {
                 source.cancel(false);
             }
-        }));
+        });
         return derived;
     }
 

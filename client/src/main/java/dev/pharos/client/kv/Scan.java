@@ -1,6 +1,6 @@
 package dev.pharos.client.kv;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.internal.CallbackDispatcher;
@@ -105,11 +105,11 @@ public final class Scan implements AutoCloseable {
         CompletableFuture<List<KeyValue>> page =
                 (isStarted && usesStream ? fetchFromStream() : fetchWithUnaryCall()).thenApply(this::toKeyValues);
         pendingPage = page;
-        detach(page.whenComplete((pairs, failure) -> {
+        whenDone(page, (pairs, failure) -> {
             if (isClosed || page.isCancelled()) {
                 close();
             }
-        }));
+        });
         return page;
     }
 

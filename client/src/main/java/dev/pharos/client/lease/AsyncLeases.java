@@ -1,6 +1,7 @@
 package dev.pharos.client.lease;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
@@ -156,11 +157,11 @@ public final class AsyncLeases {
     /** Undoes a result that arrives after the future was cancelled. */
     private <A> CompletableFuture<A> handOver(CompletableFuture<A> response, Consumer<A> undo) {
         CompletableFuture<A> result = dispatcher.dispatch(response.copy());
-        detach(result.whenComplete((value, failure) -> {
+        whenDone(result, (value, failure) -> {
             if (result.isCancelled()) {
                 detach(response.thenAccept(undo));
             }
-        }));
+        });
         return result;
     }
 

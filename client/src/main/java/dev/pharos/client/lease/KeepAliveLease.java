@@ -1,6 +1,6 @@
 package dev.pharos.client.lease;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.metrics.ClientMeter;
@@ -135,7 +135,8 @@ public final class KeepAliveLease implements AutoCloseable {
      */
     public CompletableFuture<LeaseLossReason> lost() {
         CompletableFuture<LeaseLossReason> result = new CompletableFuture<>();
-        detach(lost.whenCompleteAsync(
+        whenDone(
+                lost,
                 (reason, cancellation) -> {
                     if (cancellation == null) {
                         result.complete(reason);
@@ -143,7 +144,7 @@ public final class KeepAliveLease implements AutoCloseable {
                         result.cancel(false);
                     }
                 },
-                dispatcher.serialExecutor()));
+                dispatcher.serialExecutor());
         return result;
     }
 

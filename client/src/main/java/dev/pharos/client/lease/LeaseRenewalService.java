@@ -1,6 +1,7 @@
 package dev.pharos.client.lease;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.channel.ClusterChannel;
@@ -119,10 +120,10 @@ public final class LeaseRenewalService implements AutoCloseable {
                 renewalQueue.checkOverdue(renewal, timeout.toNanos() / 2);
                 answer.completeExceptionally(CallFailedException.timeout(Outcome.UNKNOWN, timeout, ""));
             });
-            detach(answer.whenComplete((renewalResult, failure) -> {
+            whenDone(answer, (renewalResult, failure) -> {
                 timeoutTask.cancel(false);
                 scheduler.execute(() -> renewalQueue.cancel(renewal));
-            }));
+            });
         });
         if (!isAccepted) {
             answer.completeExceptionally(CallFailedException.clientClosed(Outcome.UNKNOWN));
@@ -134,7 +135,7 @@ public final class LeaseRenewalService implements AutoCloseable {
     void revoke(long lease) {
         CompletableFuture<?> revoked = revocation.apply(lease);
         detach(revocations.put(lease, revoked));
-        detach(revoked.whenComplete((done, failure) -> revocations.remove(lease)));
+        whenDone(revoked, (done, failure) -> revocations.remove(lease));
     }
 
     /** Stops all renewals. Waits a moment for pending revocations. */

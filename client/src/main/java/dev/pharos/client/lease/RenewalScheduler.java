@@ -1,6 +1,7 @@
 package dev.pharos.client.lease;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.lease.RenewalQueue.RenewalRequest;
 import dev.pharos.client.lease.RenewalQueue.RenewalResult;
@@ -153,13 +154,13 @@ final class RenewalScheduler {
         CompletableFuture<RenewalResult> answer = new CompletableFuture<>();
         RenewalRequest pending = renewalQueue.enqueue(entry.lease.id(), validity.expiresAt(), answer);
         entry.pendingRenewal = pending;
-        detach(answer.whenComplete((result, failure) -> {
+        whenDone(answer, (result, failure) -> {
             if (entry.pendingRenewal == pending) {
                 entry.pendingRenewal = null;
                 applyResult(entry.lease, result);
                 scheduleRenewal(entry);
             }
-        }));
+        });
     }
 
     /** @param result null if the renewal was rejected */

@@ -1,6 +1,6 @@
 package dev.pharos.client.watch;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.Namespace;
@@ -54,8 +54,8 @@ final class RangeSnapshotReader {
     }
 
     private void readPages(Scan scan, Consumer<KeyValue> consumer, long count, CompletableFuture<GetResult> result) {
-        detach(limiter.submit(scan::next)
-                .thenAccept(page -> {
+        whenDone(
+                limiter.submit(scan::next).thenAccept(page -> {
                     if (page.isEmpty()) {
                         result.complete(new GetResult(scan.revision(), List.of(), count, false));
                     } else if (result.isDone()) {
@@ -64,12 +64,12 @@ final class RangeSnapshotReader {
                         page.forEach(consumer);
                         readPages(scan, consumer, count + page.size(), result);
                     }
-                })
-                .whenComplete((done, failure) -> {
+                }),
+                (done, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(failure);
                     }
-                }));
+                });
     }
 
     /** Counts the keys at a revision; 0 for the current one. */
@@ -122,14 +122,14 @@ final class RangeSnapshotReader {
         <A> CompletableFuture<A> submit(Supplier<CompletableFuture<A>> call) {
             CompletableFuture<A> answer = new CompletableFuture<>();
             synchronized (this) {
-                waiting.add(() -> detach(call(call).whenComplete((value, failure) -> {
+                waiting.add(() -> whenDone(call(call), (value, failure) -> {
                     release();
                     if (failure == null) {
                         answer.complete(value);
                     } else {
                         answer.completeExceptionally(failure);
                     }
-                })));
+                }));
             }
             startWaiting();
             return answer;

@@ -1,6 +1,7 @@
 package dev.pharos.client.watch;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.watch.SelectiveListener;
@@ -357,7 +358,7 @@ final class WatchSession {
         long requestedAt = System.nanoTime();
         CompletableFuture<Long> answer = new CompletableFuture<>();
         detach(answer.thenRun(() -> currentAt.accumulateAndGet(requestedAt, Math::max)));
-        detach(client.reader.newest(options.keys()).whenComplete((newest, failure) -> {
+        whenDone(client.reader.newest(options.keys()), (newest, failure) -> {
             if (failure != null) {
                 answer.completeExceptionally(failure);
                 return;
@@ -368,7 +369,7 @@ final class WatchSession {
             if (isEnded) {
                 failCatchUps(new CancellationException());
             }
-        }));
+        });
         return answer;
     }
 
@@ -391,13 +392,15 @@ final class WatchSession {
 
     private <T> void read(CompletableFuture<T> answer, Consumer<T> onSuccess, Consumer<CallFailedException> onFailure) {
         pendingRead = answer;
-        detach(answer.whenComplete((result, cause) -> execute(() -> {
-            if (cause == null) {
-                onSuccess.accept(result);
-            } else {
-                onFailure.accept(Futures.callFailure(cause, Outcome.UNKNOWN));
-            }
-        })));
+        whenDone(
+                answer,
+                (result, cause) -> execute(() -> {
+                    if (cause == null) {
+                        onSuccess.accept(result);
+                    } else {
+                        onFailure.accept(Futures.callFailure(cause, Outcome.UNKNOWN));
+                    }
+                }));
     }
 
     /** A watch that a program relies on waits for room: after a reconnect, its own former self may have taken that. */

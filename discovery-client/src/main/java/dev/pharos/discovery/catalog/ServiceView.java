@@ -1,6 +1,7 @@
 package dev.pharos.discovery.catalog;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.Subscription;
@@ -119,7 +120,7 @@ public final class ServiceView implements AutoCloseable {
             }));
         }
         CompletableFuture<?> ready = catalog.ready();
-        detach(result.whenComplete((snapshot, failure) -> ready.cancel(false)));
+        whenDone(result, (snapshot, failure) -> ready.cancel(false));
         detach(ready.thenCompose(services -> explain()).thenAccept(cause -> {
             if (snapshot().available().isEmpty()) {
                 result.completeExceptionally(cause);

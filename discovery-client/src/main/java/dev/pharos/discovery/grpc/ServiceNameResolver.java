@@ -1,6 +1,7 @@
 package dev.pharos.discovery.grpc;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.catalog.ServiceView;
@@ -85,10 +86,10 @@ final class ServiceNameResolver extends NameResolver {
     public void start(Listener channelListener) {
         listener = channelListener;
         subscription = view.addListener((before, after) -> scheduleUpdate());
-        detach(view.whenAvailable(INITIAL_TIMEOUT).whenComplete((snapshot, failure) -> {
+        whenDone(view.whenAvailable(INITIAL_TIMEOUT), (snapshot, failure) -> {
             isInitialWaitOver = true;
             scheduleUpdate();
-        }));
+        });
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.pharos.discovery.health;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.internal.CallbackDispatcher;
@@ -410,7 +411,7 @@ public final class HealthMonitor implements AutoCloseable {
 
         static ProbeRun start(Probe probe, Duration timeout, Executor executor, LongSupplier clock) {
             ProbeRun run = new ProbeRun(probe, timeout, clock);
-            detach(run.result.whenComplete((found, cancelled) -> run.interrupt()));
+            whenDone(run.result, (found, cancelled) -> run.interrupt());
             try {
                 executor.execute(run);
             } catch (OutOfMemoryError exhausted) {
@@ -453,7 +454,7 @@ public final class HealthMonitor implements AutoCloseable {
                     result.complete(ProbeResult.failing("no answer within " + millis + " ms"));
                 }
             }));
-            detach(result.whenComplete((found, cancelled) -> timer.cancel(false)));
+            whenDone(result, (found, cancelled) -> timer.cancel(false));
         }
 
         private synchronized boolean attachThread() {

@@ -1,6 +1,7 @@
 package dev.pharos.discovery.http;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;
@@ -235,13 +236,13 @@ public final class DiscoveryHttpClient extends HttpClient {
             Duration timeout = timeLeft()
                     .filter(left -> left.compareTo(INITIAL_TIMEOUT) < 0)
                     .orElse(INITIAL_TIMEOUT);
-            detach(view.whenAvailable(timeout).whenComplete((snapshot, failure) -> {
+            whenDone(view.whenAvailable(timeout), (snapshot, failure) -> {
                 if (failure == null) {
                     sendToNext(() -> detach(view.explain().thenAccept(this::failUnavailable)));
                 } else {
                     failUnavailable(CompletionCause.of(failure));
                 }
-            }));
+            });
             return result;
         }
 
@@ -270,8 +271,8 @@ public final class DiscoveryHttpClient extends HttpClient {
                 result.completeExceptionally(invalid);
                 return;
             }
-            detach(result.whenComplete((response, failure) -> sent.cancel(true)));
-            detach(sent.whenComplete((response, failure) -> {
+            whenDone(result, (response, failure) -> sent.cancel(true));
+            whenDone(sent, (response, failure) -> {
                 if (result.isDone()) {
                     pick.cancelled();
                 } else if (failure == null) {
@@ -280,7 +281,7 @@ public final class DiscoveryHttpClient extends HttpClient {
                     pick.failed();
                     failOver(CompletionCause.of(failure));
                 }
-            }));
+            });
         }
 
         private void complete(HttpResponse<T> response, PickedInstance pick) {

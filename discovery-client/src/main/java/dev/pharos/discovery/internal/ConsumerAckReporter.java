@@ -1,6 +1,7 @@
 package dev.pharos.discovery.internal;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.Objects.requireNonNull;
 
 import dev.pharos.client.Client;
@@ -207,12 +208,13 @@ public final class ConsumerAckReporter implements AutoCloseable {
         acks.keySet().forEach(this::writeKey);
         Stream<CompletableFuture<?>> steps = Stream.concat(
                 Stream.of(next.session().leaseAsync()), keys.values().stream().map(PersistentKey::whenPresent));
-        detach(CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, TAKE_OVER_MILLIS, TimeUnit.MILLISECONDS)
-                .whenComplete((done, failure) -> {
+        whenDone(
+                CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
+                        .completeOnTimeout(null, TAKE_OVER_MILLIS, TimeUnit.MILLISECONDS),
+                (done, failure) -> {
                     // A key completes its future under its monitor.
                     client.dispatcher().serialExecutor().execute(() -> end(previous, previousKeys));
-                }));
+                });
     }
 
     /** Keys have random names, so the session can be used again at once. */

@@ -1,6 +1,7 @@
 package dev.pharos.discovery.registration;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
@@ -596,7 +597,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         /** Completes when all consumers have acknowledged the revision. Cancel the future to stop watching. */
         CompletableFuture<Void> start() {
             Watcher watcher = client.watchAsync(WatchOptions.prefix(ackPrefix).withInitialState(), this);
-            detach(done.whenComplete((all, failure) -> watcher.close()));
+            whenDone(done, (all, failure) -> watcher.close());
             return done;
         }
 

@@ -162,7 +162,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     @Override
     public void follow(Collection<String> prefixes) {
         for (String prefix : prefixes) {
-            if (folders.size() == MAX_FOLDERS) {
+            if (folders.size() == MAX_FOLDERS && !folders.containsKey(prefix)) {
                 throw new IllegalArgumentException("templates read keys in more than " + MAX_FOLDERS
                         + " folders; follow a folder above them with --keys");
             }

@@ -1,6 +1,4 @@
-/**
- * {@link Synchronizer} updates HAProxy from the registry, one round at a time. {@link SyncLoop} starts the rounds.
- */
+/** {@link Synchronizer} updates HAProxy from the registry, one round at a time. {@link SyncLoop} starts the rounds. */
 @NullMarked
 package dev.pharos.haproxy.sync;
 

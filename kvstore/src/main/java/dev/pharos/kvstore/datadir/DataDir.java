@@ -440,7 +440,7 @@ public final class DataDir {
                             PosixFilePermissions.toString(found));
                 }
             } catch (IOException | UnsupportedOperationException unknown) {
-                LOG.log(System.Logger.Level.DEBUG, "can't read the permissions of {0}: {1}", folder, unknown);
+                LOG.log(System.Logger.Level.DEBUG, "cannot read the permissions of {0}: {1}", folder, unknown);
             }
         }
     }

@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.operations;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Comparators;
@@ -147,7 +147,7 @@ public final class LockWaiters implements ChangeBatchListener {
             KvOperations kv, Contender contender, Freshness freshness, Tenant tenant, FairExecutor workers) {
         String user = tenant.kind() == Tenant.Kind.USER ? tenant.name() : "";
         Wait wait = new Wait(kv, contender, new LineId(contender.queue(), freshness, user), workers.of(tenant));
-        detach(wait.turn.whenComplete((revision, failure) -> leave(wait)));
+        whenDone(wait.turn, (revision, failure) -> leave(wait));
         wait.run(wait::resume);
         return wait.turn;
     }
@@ -429,13 +429,13 @@ public final class LockWaiters implements ChangeBatchListener {
         }
 
         private void whenCurrent(Runnable step) {
-            detach(kv.awaitFreshness(Freshness.LINEARIZABLE).whenComplete((fresh, failure) -> {
+            whenDone(kv.awaitFreshness(Freshness.LINEARIZABLE), (fresh, failure) -> {
                 if (failure == null) {
                     onWorker(step);
                 } else {
                     fail(CompletionCause.of(failure));
                 }
-            }));
+            });
         }
 
         @Override

@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.operations;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.formats.internal.QueuePrefixes;
@@ -68,7 +68,7 @@ public final class QueueClaims {
         Call call = new Call(kv, principal, request, loop);
         call.after(kv.awaitFreshness(Freshness.LINEARIZABLE), fresh -> call.look());
         // If the caller gives up, its items must not stay reserved for a proposal that may be lost.
-        detach(call.response.whenCompleteAsync((response, failure) -> call.unchoose(), loop));
+        whenDone(call.response, (response, failure) -> call.unchoose(), loop);
         return call.response;
     }
 
@@ -209,10 +209,10 @@ public final class QueueClaims {
             long millis = Math.min(Integer.toUnsignedLong(request.getWaitMillis()), MAX_WAIT_MILLIS);
             Future<?> timer = loop.schedule(() -> respondEmpty(false), millis, TimeUnit.MILLISECONDS);
             add(this);
-            detach(response.whenComplete((ended, failure) -> {
+            whenDone(response, (ended, failure) -> {
                 timer.cancel(false);
                 remove(this);
-            }));
+            });
             // An item that has come since the look has woken nobody.
             if (kv.member().store().view().count(items) > seen.count(items)) {
                 respondEmpty(true);

@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.operations;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.alarm.AlarmStore;
@@ -136,11 +136,11 @@ public final class V2Operations {
         }
         long cutoff = store().nextCutoff(now);
         isExpiring = true;
-        detach(member.ownWrites().expireV2Keys(cutoff).whenComplete((applied, failure) -> {
+        whenDone(member.ownWrites().expireV2Keys(cutoff), (applied, failure) -> {
             isExpiring = false;
             if (failure == null && cutoff < now) {
                 timer.execute(this::expireDueNodes);
             }
-        }));
+        });
     }
 }

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.atomic;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
@@ -268,7 +268,7 @@ public final class DistributedAtomicValue<T> {
                     }
                 },
                 result::completeExceptionally);
-        detach(result.whenComplete((value, failure) -> subscription.close()));
+        whenDone(result, (value, failure) -> subscription.close());
         return result;
     }
 
@@ -320,11 +320,11 @@ public final class DistributedAtomicValue<T> {
                 long sum = batch.stream().allMatch(PendingUpdate::isAddition)
                         ? batch.stream().mapToLong(update -> update.addend).sum()
                         : 0;
-                detach((sum == 0 ? write.start() : write.add(sum)).whenComplete((ignored, failure) -> {
+                whenDone((sum == 0 ? write.start() : write.add(sum)), (ignored, failure) -> {
                     // Starts the next batch first, because callbacks of this one may take long.
                     writeNext();
                     batch.forEach(update -> update.complete(failure));
-                }));
+                });
             }
         }
 

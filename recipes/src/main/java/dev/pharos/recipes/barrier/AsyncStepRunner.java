@@ -1,6 +1,6 @@
 package dev.pharos.recipes.barrier;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.recipes.session.SessionLostException;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +40,7 @@ final class AsyncStepRunner<R> {
     }
 
     <A> void await(CompletableFuture<A> event, Consumer<A> next) {
-        detach(result.whenComplete((ignored, failure) -> event.cancel(false)));
+        whenDone(result, (ignored, failure) -> event.cancel(false));
         then(event, next);
     }
 

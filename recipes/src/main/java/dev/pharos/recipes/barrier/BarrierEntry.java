@@ -1,6 +1,7 @@
 package dev.pharos.recipes.barrier;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -48,7 +49,7 @@ final class BarrierEntry {
                 opened().completeExceptionally(group.leaseLostException());
             }
         });
-        detach(opened().whenComplete((opened, failure) -> leaseSubscription.close()));
+        whenDone(opened(), (opened, failure) -> leaseSubscription.close());
         join(lease);
     }
 

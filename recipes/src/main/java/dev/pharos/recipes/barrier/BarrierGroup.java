@@ -1,6 +1,6 @@
 package dev.pharos.recipes.barrier;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
@@ -69,10 +69,10 @@ record BarrierGroup(Session session, String key, int size) {
         CompletableFuture<?> open = awaitValue(readyKey(), Optional::isPresent);
         CompletableFuture<?> deleted = awaitValue(participant.key(), Optional::isEmpty);
         CompletableFuture<?> changed = CompletableFuture.anyOf(open, deleted);
-        detach(changed.whenComplete((ignored, failure) -> {
+        whenDone(changed, (ignored, failure) -> {
             open.cancel(false);
             deleted.cancel(false);
-        }));
+        });
         return changed;
     }
 

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.barrier;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
@@ -76,7 +76,7 @@ public final class DistributedBarrier {
         Txn set = Txn.when(Compare.absent(key)).then(put);
         CompletableFuture<?> done = retry(() -> fence.send(WriteFence.NO_LEASE, set));
         // The barrier may be removed through another object, which doesn't know of this write.
-        detach(done.whenComplete((result, failure) -> fence.settleEventually()));
+        whenDone(done, (result, failure) -> fence.settleEventually());
         Futures.await(done.copy());
     }
 

@@ -1,6 +1,7 @@
 package dev.pharos.recipes.barrier;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
@@ -114,20 +115,20 @@ public final class DistributedDoubleBarrier {
     public CompletableFuture<Void> enterAsync() {
         BarrierEntry entry = begin();
         CompletableFuture<Void> entered = new CompletableFuture<>();
-        detach(entry.opened().whenComplete((opened, failure) -> {
+        whenDone(entry.opened(), (opened, failure) -> {
             if (failure != null) {
                 entered.completeExceptionally(failure);
                 return;
             }
             setInside(entry, opened);
             entered.complete(null);
-        }));
-        detach(entered.whenComplete((nothing, failure) -> {
+        });
+        whenDone(entered, (nothing, failure) -> {
             if (failure != null) {
                 entry.cancel();
                 setOutside(entry);
             }
-        }));
+        });
         return entered;
     }
 
@@ -181,7 +182,7 @@ public final class DistributedDoubleBarrier {
         }
         openedAt = null;
         CompletableFuture<Void> exited = new BarrierExit(entry.self(), opened).start();
-        detach(exited.whenComplete((ignored, failure) -> setOutside(entry)));
+        whenDone(exited, (ignored, failure) -> setOutside(entry));
         return exited;
     }
 
@@ -208,11 +209,11 @@ public final class DistributedDoubleBarrier {
         /** Returns the future of {@link #leaveAsync}. */
         CompletableFuture<Void> start() {
             readParticipants();
-            detach(runner.result().whenComplete((ignored, failure) -> {
+            whenDone(runner.result(), (ignored, failure) -> {
                 if (failure != null) {
                     detach(runner.writesDone().thenCompose(done -> self.leave()));
                 }
-            }));
+            });
             return runner.result();
         }
 

@@ -143,7 +143,7 @@ final class CacheFile {
         } catch (IOException unusable) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "the cache file can't be used, so the cache starts empty: {0}",
+                    "the cache file cannot be used, so the cache starts empty: {0}",
                     unusable.toString());
             return Optional.empty();
         }

@@ -1,6 +1,7 @@
 package dev.pharos.recipes.cache;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -170,7 +171,7 @@ public final class PrefixCache implements AutoCloseable {
         this.currentAt = openedAt - saved.map(SavedSnapshot::ageNanos).orElse(0L);
         this.watcher = watch();
         detach(ready.thenRun(this::check));
-        detach(ready.whenComplete((first, cancelled) -> waiters.forEach(this::complete)));
+        whenDone(ready, (first, cancelled) -> waiters.forEach(this::complete));
     }
 
     private PrefixSnapshot admitted(PrefixSnapshot saved) {
@@ -418,7 +419,7 @@ public final class PrefixCache implements AutoCloseable {
     public CompletableFuture<PrefixSnapshot> ready() {
         CompletableFuture<PrefixSnapshot> waiter = new CompletableFuture<>();
         waiters.add(waiter);
-        detach(waiter.whenComplete((first, failure) -> waiters.remove(waiter)));
+        whenDone(waiter, (first, failure) -> waiters.remove(waiter));
         if (ready.isDone()) {
             complete(waiter);
         }
@@ -539,13 +540,13 @@ public final class PrefixCache implements AutoCloseable {
             checkAfter(0);
             return;
         }
-        detach(syncAsync().whenComplete((snapshot, failure) -> {
+        whenDone(syncAsync(), (snapshot, failure) -> {
             long elapsed = System.nanoTime() - requestedAt;
             checkAfter(
                     failure == null
                             ? Math.min(elapsed * MAX_CHECK_SHARE, TimeUnit.SECONDS.toNanos(MAX_CHECK_SECONDS))
                             : 0);
-        }));
+        });
     }
 
     private void checkAfter(long nanos) {

@@ -1,6 +1,7 @@
 package dev.pharos.recipes.election;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
@@ -100,7 +101,7 @@ final class BackgroundCampaign {
             started = election.campaignAsync(id);
             campaign = started;
         }
-        detach(started.whenComplete((leadership, failure) -> {
+        whenDone(started, (leadership, failure) -> {
             if (failure == null) {
                 lead(leadership);
             } else if (failure instanceof SessionLostException) {
@@ -112,15 +113,16 @@ final class BackgroundCampaign {
                 LOG.log(Level.WARNING, this + ": the servers refused the campaign; it is retried later", failure);
                 campaignLater(failure);
             }
-        }));
+        });
     }
 
     private void lead(Leadership leadership) {
         CompletableFuture<Void> workDone = work.apply(leadership);
-        detach(workDone.exceptionally(reportedBelow -> null)
-                .thenCompose(done -> leadership.resignAsync().exceptionally(refused -> null))
-                .thenCompose(resigned -> workDone)
-                .whenComplete((done, failure) -> afterLeadership(failure)));
+        whenDone(
+                workDone.exceptionally(reportedBelow -> null)
+                        .thenCompose(done -> leadership.resignAsync().exceptionally(refused -> null))
+                        .thenCompose(resigned -> workDone),
+                (done, failure) -> afterLeadership(failure));
     }
 
     private void afterLeadership(@Nullable Throwable failure) {

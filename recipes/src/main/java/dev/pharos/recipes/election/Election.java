@@ -1,6 +1,7 @@
 package dev.pharos.recipes.election;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
@@ -154,8 +155,8 @@ public final class Election {
             return;
         }
         CompletableFuture<Optional<QueuePosition>> first = queue.enter(value, limit);
-        detach(elected.whenComplete((position, failure) -> first.cancel(false)));
-        detach(first.whenComplete((position, failure) -> {
+        whenDone(elected, (position, failure) -> first.cancel(false));
+        whenDone(first, (position, failure) -> {
             if (failure == null) {
                 if (!elected.complete(position)) {
                     position.ifPresent(unwanted -> detach(unwanted.release()));
@@ -168,7 +169,7 @@ public final class Election {
             } else {
                 elected.completeExceptionally(CompletionCause.of(failure));
             }
-        }));
+        });
     }
 
     public Optional<Candidate> leader() {

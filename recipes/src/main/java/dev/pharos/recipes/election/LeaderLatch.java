@@ -1,6 +1,7 @@
 package dev.pharos.recipes.election;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
@@ -75,11 +76,11 @@ public final class LeaderLatch implements AutoCloseable {
         this.campaign = new BackgroundCampaign(election, id, this::lead, () -> true);
         this.closeMode = closeMode;
         this.callbacks = campaign.dispatcher().serialExecutor();
-        detach(campaign.whenEnded().whenComplete((end, lost) -> {
+        whenDone(campaign.whenEnded(), (end, lost) -> {
             if (lost != null) {
                 failWith(SessionLostException.causeOf(lost));
             }
-        }));
+        });
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.pharos.recipes.lock;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
@@ -304,11 +305,11 @@ public final class DistributedLock {
                     first -> first.map(position -> newHandle(position, holder)),
                     DistributedLock::release);
             if (sharedSession == null) {
-                detach(acquired.whenComplete((handle, failure) -> {
+                whenDone(acquired, (handle, failure) -> {
                     if (failure != null || handle.isEmpty()) {
                         session.close();
                     }
-                }));
+                });
             }
             return acquired;
         }

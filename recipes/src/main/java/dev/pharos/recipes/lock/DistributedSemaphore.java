@@ -1,6 +1,7 @@
 package dev.pharos.recipes.lock;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
@@ -183,19 +184,20 @@ public final class DistributedSemaphore {
 
         /** Completes with empty if there aren't enough permits when the limit is reached. */
         CompletableFuture<Optional<QueuePosition>> start() {
-            detach(result.whenComplete((handle, failure) -> {
+            whenDone(result, (handle, failure) -> {
                 if (failure != null) {
                     detach(position.release());
                 }
-            }));
+            });
             detach(position.lost().thenRun(() -> result.completeExceptionally(position.lossException())));
             checkPermits();
             return result;
         }
 
         private void commit(Txn txn, Consumer<TxnResult> next) {
-            detach(position.commitWithRetries(txn, () -> !limit.isReached() && !result.isDone())
-                    .whenComplete((response, failure) -> {
+            whenDone(
+                    position.commitWithRetries(txn, () -> !limit.isReached() && !result.isDone()),
+                    (response, failure) -> {
                         try {
                             if (failure != null) {
                                 result.completeExceptionally(failure);
@@ -205,7 +207,7 @@ public final class DistributedSemaphore {
                         } catch (IllegalStateException unreadable) {
                             result.completeExceptionally(unreadable);
                         }
-                    }));
+                    });
         }
 
         private void checkPermits() {
@@ -255,15 +257,15 @@ public final class DistributedSemaphore {
                     Bytes.fromUtf8(claimsPrefix), Bytes.fromUtf8(limitKey).successor());
             WatchOptions options = WatchOptions.range(range).fromRevision(response.revision() + 1);
             CompletableFuture<Void> event = FirstMatchingEvent.await(session.client(), options, this::mayFreePermits);
-            detach(result.whenComplete((handle, failure) -> event.cancel(false)));
+            whenDone(result, (handle, failure) -> event.cancel(false));
             limit.whenReached(() -> event.cancel(false));
-            detach(event.whenComplete((nothing, failure) -> {
+            whenDone(event, (nothing, failure) -> {
                 if (failure == null || (event.isCancelled() && !result.isDone())) {
                     checkPermits();
                 } else {
                     result.completeExceptionally(failure);
                 }
-            }));
+            });
         }
 
         private boolean mayFreePermits(WatchEvent event) {

@@ -1,6 +1,7 @@
 package dev.pharos.recipes.queue;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseState;
@@ -106,7 +107,7 @@ final class ItemDispatcher {
      */
     CompletableFuture<Optional<ClaimedItem>> poll(long deadline) {
         TakeRequest request = new TakeRequest(deadline, new CompletableFuture<>());
-        detach(request.served().whenComplete((claim, failure) -> wake()));
+        whenDone(request.served(), (claim, failure) -> wake());
         thread.execute(() -> {
             requests.add(request);
             if (running) {
@@ -136,7 +137,7 @@ final class ItemDispatcher {
     /** Called while no claim is under way. */
     private void settle() {
         for (CompletableFuture<Void> settled : awaitingSettlement) {
-            detach(takenBack.whenComplete((released, failure) -> settled.complete(null)));
+            whenDone(takenBack, (released, failure) -> settled.complete(null));
         }
         awaitingSettlement.clear();
     }
@@ -205,13 +206,13 @@ final class ItemDispatcher {
     private void onServerFailed(ClaimAttempt attempt, Throwable reason) {
         if (reason instanceof CallOutcomeUnknownException) {
             unknownClaim = reason;
-            detach(attempt.cancel()
-                    .whenCompleteAsync(
-                            (ended, failure) -> {
-                                unknownClaim = null;
-                                wake();
-                            },
-                            thread));
+            whenDone(
+                    attempt.cancel(),
+                    (ended, failure) -> {
+                        unknownClaim = null;
+                        wake();
+                    },
+                    thread);
         }
         if (unknownClaim != null || context.session().isTransient(reason)) {
             handleFailure(reason);
@@ -348,7 +349,7 @@ final class ItemDispatcher {
             if (current == null || current.isCompletedExceptionally()) {
                 position =
                         ContenderQueue.of(context.session(), keys.idleQueue()).enter("");
-                detach(position.whenComplete(this::onPosition));
+                whenDone(position, this::onPosition);
             } else if (current.isDone() && (watcher == null || watchEnded)) {
                 watchEnded = false;
                 watcher = context.client()

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.queue;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -66,15 +66,15 @@ final class QueueWriter {
      */
     CompletableFuture<Void> add(QueueItem item, long deadline) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        detach(tryAdd(item)
-                .thenCompose(added -> added ? completed() : waitForSpace(item, deadline, result))
-                .whenComplete((completed, failure) -> {
+        whenDone(
+                tryAdd(item).thenCompose(added -> added ? completed() : waitForSpace(item, deadline, result)),
+                (completed, failure) -> {
                     if (failure == null) {
                         result.complete(null);
                     } else {
                         result.completeExceptionally(SessionLostException.causeOf(failure));
                     }
-                }));
+                });
         return result;
     }
 

@@ -1,6 +1,7 @@
 package dev.pharos.recipes.queue;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Get;
@@ -185,7 +186,7 @@ public final class WorkQueue implements AutoCloseable {
         CompletableFuture<A> started = start.apply(System.nanoTime() + nanos);
         Runnable cancellation = () -> started.completeExceptionally(closedException());
         cancellations.add(cancellation);
-        detach(started.whenComplete((result, failure) -> cancellations.remove(cancellation)));
+        whenDone(started, (result, failure) -> cancellations.remove(cancellation));
         if (closed) {
             cancellation.run();
         }

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.queue;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import java.lang.System.Logger.Level;
@@ -75,8 +75,10 @@ public final class WorkerPool implements AutoCloseable {
             if (stopped) {
                 next.cancel(false);
             }
-            detach(next.thenAcceptAsync(claim -> claim.ifPresent(this::process), thread)
-                    .whenCompleteAsync((done, failure) -> afterItem(failure), thread));
+            whenDone(
+                    next.thenAcceptAsync(claim -> claim.ifPresent(this::process), thread),
+                    (done, failure) -> afterItem(failure),
+                    thread);
         }
 
         void stop() {

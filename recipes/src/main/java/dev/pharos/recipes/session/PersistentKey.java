@@ -1,6 +1,7 @@
 package dev.pharos.recipes.session;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
@@ -310,7 +311,7 @@ public final class PersistentKey implements AutoCloseable {
 
     private void commit(KeepAliveLease current, Function<Compare[], Txn> txn, Consumer<TxnResult> then) {
         writing = true;
-        detach(client.dispatcher().dispatch(fence.send(current.id(), txn)).whenComplete((result, failure) -> {
+        whenDone(client.dispatcher().dispatch(fence.send(current.id(), txn)), (result, failure) -> {
             synchronized (this) {
                 noteOutcome(failure);
                 if (failure == null) {
@@ -323,7 +324,7 @@ public final class PersistentKey implements AutoCloseable {
                             this::writeNext, client.dispatcher().serialExecutor()));
                 }
             }
-        }));
+        });
     }
 
     private synchronized void writeNext() {
@@ -368,7 +369,7 @@ public final class PersistentKey implements AutoCloseable {
         if (writtenAt == 0 || state == PersistentKeyState.CLOSED || released.isDone()) {
             return;
         }
-        detach(client.kv().async().get(Get.key(tracker.key).keysOnly()).whenComplete((found, failure) -> {
+        whenDone(client.kv().async().get(Get.key(tracker.key).keysOnly()), (found, failure) -> {
             if (failure == null) {
                 if (found.first()
                         .filter(pair -> pair.modRevision() >= writtenAt)
@@ -378,7 +379,7 @@ public final class PersistentKey implements AutoCloseable {
             } else if (CompletionCause.of(failure) instanceof CallFailedException call && call.isTransient()) {
                 runSoon(this::verify);
             }
-        }));
+        });
     }
 
     private synchronized void onRestored() {

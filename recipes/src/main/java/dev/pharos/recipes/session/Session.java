@@ -1,6 +1,7 @@
 package dev.pharos.recipes.session;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.lease.KeepAliveLease;
@@ -285,7 +286,7 @@ public final class Session implements AutoCloseable {
         CompletableFuture<KeepAliveLease> next = resumable == 0
                 ? client.leases().keepAliveAsync(ttl)
                 : client.leases().async().keepAlive(resumable);
-        detach(next.whenComplete((granted, failure) -> {
+        whenDone(next, (granted, failure) -> {
             if (failure == null) {
                 backoff.reset();
                 onGranted(granted);
@@ -301,7 +302,7 @@ public final class Session implements AutoCloseable {
                 detach(backoff.after(failure)
                         .thenRunAsync(this::requestLease, client.dispatcher().serialExecutor()));
             }
-        }));
+        });
     }
 
     void onKeyClosed() {
@@ -380,14 +381,14 @@ public final class Session implements AutoCloseable {
         }
         waitingForLease.complete(granted);
         waitingForRequest.complete(granted);
-        detach(granted.lost().whenComplete((reason, released) -> {
+        whenDone(granted.lost(), (reason, released) -> {
             if (released == null) {
                 onLost(granted, reason);
             } else {
                 // The client or this session was closed, so the lease isn't renewed any more.
                 close();
             }
-        }));
+        });
     }
 
     private void onLost(KeepAliveLease lostLease, LeaseLossReason reason) {

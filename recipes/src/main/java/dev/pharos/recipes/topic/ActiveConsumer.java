@@ -1,6 +1,7 @@
 package dev.pharos.recipes.topic;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -36,8 +37,6 @@ final class ActiveConsumer {
 
     private long newest;
 
-    private final CompletableFuture<Void> closed = new CompletableFuture<>();
-
     /** Completes when the newest offset is stored. */
     private CompletableFuture<Void> whenStored = CompletableFuture.completedFuture(null);
 
@@ -54,13 +53,13 @@ final class ActiveConsumer {
      */
     CompletableFuture<Void> start() {
         detach(position.lost().thenRun(this::stop));
-        detach(readOffset().whenComplete((offset, failure) -> {
+        whenDone(readOffset(), (offset, failure) -> {
             if (failure == null) {
                 consumer.start(offset);
             } else {
                 result.completeExceptionally(failure);
             }
-        }));
+        });
         return result.exceptionally(reportedBelow -> null)
                 .thenCompose(ended -> consumer.stop())
                 .thenCompose(stopped -> whenStored())
@@ -70,7 +69,6 @@ final class ActiveConsumer {
 
     /** Stops calling the listener. */
     void stop() {
-        closed.complete(null);
         detach(consumer.stop());
         result.complete(null);
     }
@@ -96,7 +94,7 @@ final class ActiveConsumer {
                 stop();
             }
         });
-        detach(closed.thenRun(watcher::close));
+        whenDone(result, (ended, failure) -> watcher.close());
     }
 
     private void commit(long offset) {
@@ -124,18 +122,19 @@ final class ActiveConsumer {
                     .otherwise(Get.key(key));
         }
         Txn guarded = Txn.when(position.guard()).then(write);
-        detach(RetryingCall.start(
+        whenDone(
+                RetryingCall.start(
                         storage.client(),
                         () -> !position.remaining().isZero(),
-                        () -> storage.kv().commit(guarded))
-                .whenComplete((response, failure) -> {
+                        () -> storage.kv().commit(guarded)),
+                (response, failure) -> {
                     if (failure == null && isStored(response, offset)) {
                         afterWrite(offset);
                     } else {
                         whenStored().complete(null);
                         stop();
                     }
-                }));
+                });
     }
 
     private synchronized boolean isStored(RetryResult<TxnResult> response, long offset) {

@@ -1,6 +1,7 @@
 package dev.pharos.recipes.topic;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
@@ -343,8 +344,7 @@ public final class Topic {
             CompletableFuture<QueuePosition> position =
                     ContenderQueue.of(session, keys.memberQueue(group)).enter("");
             setStopAction(() -> position.cancel(false));
-            detach(position.thenCompose(this::consume)
-                    .whenCompleteAsync((done, failure) -> afterConsuming(failure), thread));
+            whenDone(position.thenCompose(this::consume), (done, failure) -> afterConsuming(failure), thread);
         }
 
         private CompletableFuture<Void> consume(QueuePosition position) {

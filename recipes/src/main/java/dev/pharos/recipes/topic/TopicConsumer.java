@@ -1,6 +1,7 @@
 package dev.pharos.recipes.topic;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
@@ -82,17 +83,17 @@ final class TopicConsumer {
         if (stopped) {
             return;
         }
-        detach(RetryingCall.start(storage.client(), () -> !stopped, () -> reader.readAfter(offset))
-                .whenCompleteAsync(
-                        (response, failure) -> {
-                            if (failure == null) {
-                                process(response.value());
-                            } else if (!stopped) {
-                                detach(stop());
-                                onRefused.accept(failure);
-                            }
-                        },
-                        thread));
+        whenDone(
+                RetryingCall.start(storage.client(), () -> !stopped, () -> reader.readAfter(offset)),
+                (response, failure) -> {
+                    if (failure == null) {
+                        process(response.value());
+                    } else if (!stopped) {
+                        detach(stop());
+                        onRefused.accept(failure);
+                    }
+                },
+                thread);
     }
 
     private void process(TopicPageReader.Page page) {

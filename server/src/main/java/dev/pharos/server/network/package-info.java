@@ -1,6 +1,4 @@
-/**
- * The network listeners: {@link ListenerGroup} binds addresses and serves gRPC, HTTP/1.1 or both on each.
- */
+/** The network listeners: {@link ListenerGroup} binds addresses and serves gRPC, HTTP/1.1 or both on each. */
 @NullMarked
 package dev.pharos.server.network;
 

@@ -1,6 +1,6 @@
 package dev.pharos.server.process;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.pharos.kvstore.auth.Access;
@@ -135,7 +135,7 @@ final class InProcessKvClient implements LocalKvClient {
             authorizer().require(Access.READ, contender.range());
             return kv.member().header(revision);
         });
-        detach(authorized.whenComplete((header, failure) -> turn.cancel(false)));
+        whenDone(authorized, (header, failure) -> turn.cancel(false));
         return authorized;
     }
 

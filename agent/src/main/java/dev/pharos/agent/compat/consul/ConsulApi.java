@@ -1,6 +1,7 @@
 package dev.pharos.agent.compat.consul;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pharos.agent.compat.CompatibilityServer;
@@ -112,16 +113,16 @@ public final class ConsulApi implements HttpService.Handler {
     }
 
     private void reviewOwner(String token) {
-        detach(server.userOf(token)
-                .whenCompleteAsync(
-                        (user, failure) -> {
-                            if (failure == null
-                                    || (CompletionCause.of(failure) instanceof RefusedException refused
-                                            && refused.status() == 401)) {
-                                local.review(token, Optional.ofNullable(user));
-                            }
-                        },
-                        local.thread()));
+        whenDone(
+                server.userOf(token),
+                (user, failure) -> {
+                    if (failure == null
+                            || (CompletionCause.of(failure) instanceof RefusedException refused
+                                    && refused.status() == 401)) {
+                        local.review(token, Optional.ofNullable(user));
+                    }
+                },
+                local.thread());
     }
 
     private void route(String methods, String path, Function<ConsulRequest, CompletableFuture<Reply>> action) {

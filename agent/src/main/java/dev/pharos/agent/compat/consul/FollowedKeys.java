@@ -1,6 +1,7 @@
 package dev.pharos.agent.compat.consul;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.github.benmanes.caffeine.cache.Cache;
@@ -268,7 +269,7 @@ final class FollowedKeys {
                 nextRead = added;
                 Future<?> timeout = loop.schedule(
                         () -> added.completeExceptionally(new TimeoutException()), READ_SECONDS, TimeUnit.SECONDS);
-                detach(added.whenComplete((done, failure) -> timeout.cancel(false)));
+                whenDone(added, (done, failure) -> timeout.cancel(false));
                 if (!isReading) {
                     enqueue();
                 }
@@ -290,23 +291,23 @@ final class FollowedKeys {
             }
             isReading = true;
             runningReads++;
-            detach(fetch(Objects.requireNonNull(user), selection.keys(), selection.hasValues())
-                    .whenCompleteAsync(
-                            (found, failure) -> {
-                                isReading = false;
-                                runningReads--;
-                                if (nextRead != null) {
-                                    enqueue();
-                                }
-                                startReads();
-                                if (failure == null) {
-                                    accept(found.withIndex(indexOf(found)));
-                                    read.complete(latest());
-                                } else {
-                                    read.completeExceptionally(failure);
-                                }
-                            },
-                            loop));
+            whenDone(
+                    fetch(Objects.requireNonNull(user), selection.keys(), selection.hasValues()),
+                    (found, failure) -> {
+                        isReading = false;
+                        runningReads--;
+                        if (nextRead != null) {
+                            enqueue();
+                        }
+                        startReads();
+                        if (failure == null) {
+                            accept(found.withIndex(indexOf(found)));
+                            read.complete(latest());
+                        } else {
+                            read.completeExceptionally(failure);
+                        }
+                    },
+                    loop);
         }
 
         /** Clients use the index of a single key for {@code cas}, so it is exactly that of the key. */
@@ -371,7 +372,7 @@ final class FollowedKeys {
                 stopWatch();
             } else if (!isRefreshQueued) {
                 isRefreshQueued = true;
-                detach(read().whenComplete((read, failure) -> {
+                whenDone(read(), (read, failure) -> {
                     if (failure != null
                             && !(CompletionCause.of(failure) instanceof CallFailedException call
                                     && !call.isTransient())) {
@@ -382,7 +383,7 @@ final class FollowedKeys {
                     } else if (parked.isWaitedFor(this)) {
                         watch();
                     }
-                }));
+                });
             }
         }
 

@@ -1,6 +1,6 @@
 package dev.pharos.agent.compat.consul;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.agent.compat.consul.LocalServices.ServiceKey;
@@ -160,7 +160,7 @@ final class PublishedInstances {
             counts.merge(key.name(), 1, Integer::sum);
             if (before != null) {
                 // The new registration takes the key over, so the old one ends without a drain.
-                detach(written(registration).whenCompleteAsync((done, refused) -> closeLater(key, before), thread));
+                whenDone(written(registration), (done, refused) -> closeLater(key, before), thread);
             }
         } else if (!instance.equals(registration.instance())) {
             registration.update(current -> instance);
@@ -208,12 +208,13 @@ final class PublishedInstances {
         owner.lastClose = owner.lastClose.whenCompleteAsync(
                 (earlier, failure) -> published.registration().close(Registration.DrainMode.KNOWN_CONSUMERS_ONLY),
                 background);
-        detach(owner.lastClose.whenCompleteAsync(
+        whenDone(
+                owner.lastClose,
                 (closed, failure) -> {
                     counts.computeIfPresent(key.name(), (name, count) -> count == 1 ? null : count - 1);
                     owner.release();
                 },
-                thread));
+                thread);
     }
 
     /** Disconnects a user whose token is no longer valid, so that its registrations stop trying. Their keys expire. */

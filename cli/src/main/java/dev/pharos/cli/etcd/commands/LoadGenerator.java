@@ -1,6 +1,6 @@
 package dev.pharos.cli.etcd.commands;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
@@ -69,10 +69,10 @@ final class LoadGenerator {
                 .build();
         slots.acquire();
         long start = System.nanoTime();
-        detach(client.rpc().kv().put(request, command.unlimited()).whenComplete((done, failure) -> {
+        whenDone(client.rpc().kv().put(request, command.unlimited()), (done, failure) -> {
             record(System.nanoTime() - start, failure);
             slots.release();
-        }));
+        });
     }
 
     private void record(long nanos, Throwable failure) {

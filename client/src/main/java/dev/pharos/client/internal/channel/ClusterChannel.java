@@ -1,6 +1,7 @@
 package dev.pharos.client.internal.channel;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures.TransportThread;
 import dev.pharos.client.internal.IncompatibleLibraryError;
@@ -296,9 +297,9 @@ public final class ClusterChannel implements AutoCloseable {
             CompletableFuture<AuthenticatedConnection> result) {
         CompletableFuture<GrpcConnection> member = findMember(leader);
         if (!member.isDone()) {
-            detach(result.whenComplete((acquired, failure) -> member.cancel(false)));
+            whenDone(result, (acquired, failure) -> member.cancel(false));
         }
-        detach(member.thenAccept(connection -> detach(tokenFor(method).whenComplete((token, failure) -> {
+        detach(member.thenAccept(connection -> whenDone(tokenFor(method), (token, failure) -> {
             if (token != null) {
                 result.complete(new AuthenticatedConnection(connection, token));
             } else if (!result.isDone()
@@ -309,7 +310,7 @@ public final class ClusterChannel implements AutoCloseable {
             } else {
                 result.completeExceptionally(CompletionCause.of(failure));
             }
-        }))));
+        })));
     }
 
     private CompletableFuture<AuthToken> tokenFor(MethodDescriptor<?, ?> method) {
@@ -375,7 +376,8 @@ public final class ClusterChannel implements AutoCloseable {
                 MemberListRequest.newBuilder().setLinearizable(true).build();
         CompletableFuture<MemberListResponse> list =
                 call(RpcRequest.idempotent(ClusterGrpc.getMemberListMethod(), request, options.connectTimeout()));
-        detach(list.whenCompleteAsync(
+        whenDone(
+                list,
                 (answer, failure) -> {
                     List<Endpoint> members = answer == null ? List.of() : urls.filter(answer.getMembersList());
                     if (!members.isEmpty()) {
@@ -385,7 +387,7 @@ public final class ClusterChannel implements AutoCloseable {
                     long delay = intervalMillis - intervalMillis / 10 + RANDOM.nextLong(intervalMillis / 5 + 1);
                     detach(eventLoop().schedule(() -> syncMembers(urls, intervalMillis), delay, TimeUnit.MILLISECONDS));
                 },
-                eventLoop()));
+                eventLoop());
     }
 
     /** Calls without a timeout would otherwise wait without any sign of the outage. */

@@ -1,6 +1,7 @@
 package dev.pharos.client.internal.channel;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
 import dev.pharos.client.internal.failover.ActiveEndpoint.TrackedCall;
@@ -190,7 +191,7 @@ public final class ForwardedCall<Q, A> {
                     }
                 },
                 loop);
-        detach(member.whenComplete((found, cancelled) -> timeout.cancel(false)));
+        whenDone(member, (found, cancelled) -> timeout.cancel(false));
         detach(member.thenAcceptAsync(this::connect, loop));
     }
 

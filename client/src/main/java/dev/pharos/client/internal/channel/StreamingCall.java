@@ -1,6 +1,6 @@
 package dev.pharos.client.internal.channel;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.ClusterChannel.AuthenticatedConnection;
@@ -76,13 +76,13 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
                 pending.cancel(false);
             }
         }
-        detach(pending.whenComplete((acquired, failure) -> {
+        whenDone(pending, (acquired, failure) -> {
             if (failure != null) {
                 end(Optional.of(Futures.callFailure(failure, Outcome.NOT_APPLIED)));
             } else if (start(acquired)) {
                 listener.onStart();
             }
-        }));
+        });
     }
 
     /** Returns false if the stream was closed in the meantime. */

@@ -1,6 +1,7 @@
 package dev.pharos.client.internal.channel;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
@@ -87,9 +88,9 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     void track() {
         if (channel.metrics() != ClientMetrics.NONE) {
             long startNanos = System.nanoTime();
-            detach(answer.whenComplete((done, failure) -> recordMetrics(failure, System.nanoTime() - startNanos)));
+            whenDone(answer, (done, failure) -> recordMetrics(failure, System.nanoTime() - startNanos));
         }
-        detach(answer.whenComplete((done, failure) -> onEnded()));
+        whenDone(answer, (done, failure) -> onEnded());
         channel.activeEndpoint().track(this);
     }
 
@@ -139,15 +140,15 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         CompletableFuture<AuthenticatedConnection> acquisition =
                 channel.acquireConnection(request.method(), leaderRequirement);
         if (!acquisition.isDone()) {
-            detach(answer.whenComplete((done, failure) -> acquisition.cancel(false)));
+            whenDone(answer, (done, failure) -> acquisition.cancel(false));
         }
-        detach(acquisition.whenComplete((acquired, failure) -> {
+        whenDone(acquisition, (acquired, failure) -> {
             if (acquired != null) {
                 send(acquired);
             } else if (failure != null) {
                 fail(CompletionCause.of(failure));
             }
-        }));
+        });
     }
 
     private void send(AuthenticatedConnection target) {
@@ -347,7 +348,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             if (carried == null) {
                 startAlone();
             }
-            detach(answer.whenComplete((done, failure) -> cancel()));
+            whenDone(answer, (done, failure) -> cancel());
         }
 
         private void startAlone() {

@@ -1,6 +1,7 @@
 package dev.pharos.client.internal.failover;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.failover.EndpointSearch.Requirement;
 import dev.pharos.client.model.Endpoint;
@@ -115,11 +116,12 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
             return;
         }
         pendingRequests.add(request);
-        detach(request.member.whenComplete(
+        whenDone(
+                request.member,
                 (found, failure) -> context.scheduler().execute(() -> {
                     pendingRequests.remove(request);
                     endSearchIfIdle();
-                })));
+                }));
         search();
     }
 

@@ -1,6 +1,6 @@
 package dev.pharos.client.internal.watch;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.LeaderRequirement;
@@ -252,9 +252,10 @@ public final class ResumingWatchStream implements AutoCloseable {
             return;
         }
         int rejectedGeneration = generation;
-        detach(channel.call(
-                        RpcRequest.idempotent(KVGrpc.getRangeMethod(), watch.countRequest(), PERMISSION_CHECK_TIMEOUT))
-                .whenComplete((found, thrown) -> runOnEventLoop(() -> {
+        whenDone(
+                channel.call(
+                        RpcRequest.idempotent(KVGrpc.getRangeMethod(), watch.countRequest(), PERMISSION_CHECK_TIMEOUT)),
+                (found, thrown) -> runOnEventLoop(() -> {
                     if (thrown instanceof CallFailedException failure && !isTransient(failure)) {
                         watch.deliverRejection(
                                 rejection,
@@ -265,7 +266,7 @@ public final class ResumingWatchStream implements AutoCloseable {
                         reset();
                     }
                     retryLater(() -> enqueue(watch));
-                })));
+                }));
     }
 
     private static boolean isAboutToken(CallFailedException failure) {

@@ -7,8 +7,10 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.stream.Stream;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,14 +44,30 @@ public final class DetachedFutures {
         }
     }
 
+    /** Like {@code whenComplete} at the end of a chain. The callback handles failures, so only its own are logged. */
+    public static <T> void whenDone(CompletionStage<T> stage, BiConsumer<? super T, ? super Throwable> callback) {
+        CompletionStage<T> unused = stage.whenComplete((result, failure) -> run(callback, result, failure));
+    }
+
+    /** Like {@link #whenDone(CompletionStage, BiConsumer)}, with the callback on an executor. */
+    public static <T> void whenDone(
+            CompletionStage<T> stage, BiConsumer<? super T, ? super Throwable> callback, Executor executor) {
+        CompletionStage<T> unused =
+                stage.whenCompleteAsync((result, failure) -> run(callback, result, failure), executor);
+    }
+
+    private static <T> void run(BiConsumer<? super T, ? super Throwable> callback, T result, Throwable failure) {
+        try {
+            callback.accept(result, failure);
+        } catch (RuntimeException | Error thrown) {
+            log(thrown);
+        }
+    }
+
     private static void log(@Nullable Throwable failure) {
         if (failure != null) {
-            Throwable cause = CompletionCause.of(failure);
-            // The exception of a callback that was handling a failure is attached to that failure.
-            boolean isBug = Stream.of(new Throwable[] {cause}, cause.getSuppressed(), failure.getSuppressed())
-                    .flatMap(Stream::of)
-                    .anyMatch(DetachedFutures::isBug);
-            LOG.log(isBug ? Level.WARNING : Level.DEBUG, "a background task has failed", failure);
+            Level level = isBug(CompletionCause.of(failure)) ? Level.WARNING : Level.DEBUG;
+            LOG.log(level, "a background task has failed", failure);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.pharos.wire.internal;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
@@ -33,7 +34,7 @@ final class DetachedFuturesTest {
         CompletableFuture<Void> succeeding = new CompletableFuture<>();
         CompletableFuture<Void> failing = new CompletableFuture<>();
         detach(succeeding.thenRun(() -> List.of().get(1)));
-        detach(failing.whenComplete((result, failure) -> List.of().get(1)));
+        whenDone(failing, (result, failure) -> List.of().get(1));
         detach(ImmediateEventExecutor.INSTANCE.newFailedFuture(new NullPointerException()));
         succeeding.complete(null);
         failing.completeExceptionally(Status.UNAVAILABLE.asRuntimeException());
@@ -41,12 +42,13 @@ final class DetachedFuturesTest {
     }
 
     @Test
-    void cancellations_and_failed_calls_cause_no_warning() {
+    void cancellations_failed_calls_and_handled_failures_cause_no_warning() {
         CompletableFuture<Void> cancelled = new CompletableFuture<>();
         detach(cancelled.thenRun(() -> {}));
         cancelled.cancel(false);
         detach(CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException()));
         detach(ImmediateEventExecutor.INSTANCE.newFailedFuture(new IOException("closed")));
+        whenDone(CompletableFuture.failedFuture(new IllegalStateException()), (result, handled) -> {});
         assertThat(warnings).isEmpty();
     }
 }

@@ -1,6 +1,7 @@
 package dev.pharos.recipes.internal.contention;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
@@ -67,12 +68,12 @@ final class Contender {
             entry = entry.and(queue.isEmpty()).otherwise(queue.getLast());
         }
         CompletableFuture<TxnResult> written = handOver(position.write(entry, this::mayRetry));
-        detach(result.whenComplete((first, failure) -> {
+        whenDone(result, (first, failure) -> {
             if (failure != null) {
-                detach(written.whenComplete((response, none) -> detach(position.releaseAndWake())));
+                whenDone(written, (response, none) -> detach(position.releaseAndWake()));
             }
-        }));
-        detach(written.whenComplete((response, failure) -> {
+        });
+        whenDone(written, (response, failure) -> {
             if (failure == null) {
                 then(written, entered -> onEntered(entered, () -> enter(value, false, onLeaseLost)));
             } else if (CompletionCause.of(failure) instanceof SessionLostException lost) {
@@ -81,7 +82,7 @@ final class Contender {
             } else {
                 fail(failure);
             }
-        }));
+        });
     }
 
     /** @param enterAnyway for a queue that is empty apart from the keys of nested queues */
@@ -186,32 +187,32 @@ final class Contender {
     private void awaitTurn() {
         CompletableFuture<?> turn = queue.awaitTurn(position.key(), position.revision());
         cancelAtTheEnd(turn);
-        detach(handOver(turn).whenComplete((response, failure) -> {
+        whenDone(handOver(turn), (response, failure) -> {
             if (failure == null) {
                 succeed();
             } else {
                 checkPosition();
             }
-        }));
+        });
     }
 
     private void awaitPredecessor(KeyValue predecessor, long readRevision) {
         WatchOptions key = WatchOptions.key(predecessor.key()).fromRevision(readRevision + 1);
         CompletableFuture<Void> deletion = FirstMatchingEvent.await(position.client(), key, WatchEvent::isDelete);
         cancelAtTheEnd(deletion);
-        detach(deletion.whenComplete((nothing, failure) -> {
+        whenDone(deletion, (nothing, failure) -> {
             if (failure == null || deletion.isCancelled()) {
                 checkPosition();
             } else {
                 CompletableFuture<Void> delay = backoff.after(failure);
                 cancelAtTheEnd(delay);
-                detach(handOver(delay).whenComplete((elapsed, cancelled) -> checkPosition()));
+                whenDone(handOver(delay), (elapsed, cancelled) -> checkPosition());
             }
-        }));
+        });
     }
 
     private void cancelAtTheEnd(CompletableFuture<?> wait) {
-        detach(result.whenComplete((first, failure) -> wait.cancel(false)));
+        whenDone(result, (first, failure) -> wait.cancel(false));
         limit.whenReached(() -> wait.cancel(false));
     }
 }

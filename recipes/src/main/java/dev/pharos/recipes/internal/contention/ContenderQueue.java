@@ -1,6 +1,7 @@
 package dev.pharos.recipes.internal.contention;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
@@ -137,7 +138,7 @@ public final class ContenderQueue {
             String value, WaitLimit limit, CompletableFuture<Optional<QueuePosition>> result, boolean mayRestart) {
         CompletableFuture<KeepAliveLease> lease = session.leaseAsync();
         if (!lease.isDone()) {
-            detach(result.whenComplete((position, failure) -> lease.cancel(false)));
+            whenDone(result, (position, failure) -> lease.cancel(false));
             Runnable stopWaiting = () -> session.tryLeaseAsync().exceptionally(failure -> {
                 lease.completeExceptionally(failure);
                 return null;
@@ -149,7 +150,7 @@ public final class ContenderQueue {
                         .execute(stopWaiting);
             }
         }
-        detach(lease.whenComplete((granted, failure) -> {
+        whenDone(lease, (granted, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(SessionLostException.causeOf(failure));
             } else if (!result.isDone()) {
@@ -161,7 +162,7 @@ public final class ContenderQueue {
                     }
                 });
             }
-        }));
+        });
     }
 
     private QueuePosition newPosition(KeepAliveLease lease) {

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.internal.contention;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
@@ -36,7 +36,7 @@ public final class FirstMatchingEvent {
                 result.completeExceptionally(reason);
             }
         });
-        detach(result.whenComplete((done, failure) -> watcher.close()));
+        whenDone(result, (done, failure) -> watcher.close());
         return result;
     }
 }

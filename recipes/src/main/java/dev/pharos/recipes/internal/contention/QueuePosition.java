@@ -1,6 +1,7 @@
 package dev.pharos.recipes.internal.contention;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.AsyncKv;
@@ -252,8 +253,9 @@ public final class QueuePosition implements SessionListener {
         if (!releasing) {
             releasing = true;
             subscription.close();
-            detach(RetryingCall.start(client(), () -> true, () -> explainFailure(deletion.get()))
-                    .whenComplete((result, failure) -> {
+            whenDone(
+                    RetryingCall.start(client(), () -> true, () -> explainFailure(deletion.get())),
+                    (result, failure) -> {
                         if (failure == null) {
                             wasMissing = !result.value() && !result.ambiguous();
                             released.complete(null);
@@ -263,7 +265,7 @@ public final class QueuePosition implements SessionListener {
                         } else {
                             released.completeExceptionally(failure);
                         }
-                    }));
+                    });
         }
         return released.copy();
     }

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.internal.contention;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.recipes.session.SessionLostException;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +22,7 @@ public final class ReleasingFutures {
     public static <S, T> CompletableFuture<T> map(
             CompletableFuture<S> future, Function<? super S, ? extends T> mapper, Consumer<? super T> release) {
         CompletableFuture<T> mapped = new CompletableFuture<>();
-        detach(future.whenComplete((value, failure) -> {
+        whenDone(future, (value, failure) -> {
             if (failure != null) {
                 mapped.completeExceptionally(SessionLostException.causeOf(failure));
                 return;
@@ -31,8 +31,8 @@ public final class ReleasingFutures {
             if (!mapped.complete(result)) {
                 release.accept(result);
             }
-        }));
-        detach(mapped.whenComplete((ignored, failure) -> future.cancel(false)));
+        });
+        whenDone(mapped, (ignored, failure) -> future.cancel(false));
         return mapped;
     }
 
@@ -45,22 +45,22 @@ public final class ReleasingFutures {
     public static <S, T> CompletableFuture<T> compose(
             CompletableFuture<S> future, Function<? super S, CompletableFuture<T>> next, Consumer<? super T> release) {
         CompletableFuture<T> mapped = new CompletableFuture<>();
-        detach(future.whenComplete((value, failure) -> {
+        whenDone(future, (value, failure) -> {
             if (failure != null) {
                 mapped.completeExceptionally(SessionLostException.causeOf(failure));
                 return;
             }
             CompletableFuture<T> nextFuture = next.apply(value);
-            detach(mapped.whenComplete((ignored, none) -> nextFuture.cancel(false)));
-            detach(nextFuture.whenComplete((result, reason) -> {
+            whenDone(mapped, (ignored, none) -> nextFuture.cancel(false));
+            whenDone(nextFuture, (result, reason) -> {
                 if (reason != null) {
                     mapped.completeExceptionally(SessionLostException.causeOf(reason));
                 } else if (!mapped.complete(result)) {
                     release.accept(result);
                 }
-            }));
-        }));
-        detach(mapped.whenComplete((ignored, failure) -> future.cancel(false)));
+            });
+        });
+        whenDone(mapped, (ignored, failure) -> future.cancel(false));
         return mapped;
     }
 }

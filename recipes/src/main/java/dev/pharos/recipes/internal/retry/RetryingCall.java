@@ -1,6 +1,7 @@
 package dev.pharos.recipes.internal.retry;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
@@ -54,7 +55,7 @@ public final class RetryingCall<A> {
     public static <A> CompletableFuture<RetryResult<A>> start(
             Client client, BooleanSupplier mayRetry, Supplier<CompletableFuture<A>> request) {
         RetryingCall<A> retryingCall = new RetryingCall<>(client, mayRetry, request);
-        detach(retryingCall.result.whenComplete((value, failure) -> retryingCall.attempt.cancel(false)));
+        whenDone(retryingCall.result, (value, failure) -> retryingCall.attempt.cancel(false));
         retryingCall.ask();
         return retryingCall.result;
     }
@@ -65,13 +66,13 @@ public final class RetryingCall<A> {
         }
         CompletableFuture<A> next = request.get();
         attempt = next;
-        detach(next.whenComplete((value, failure) -> {
+        whenDone(next, (value, failure) -> {
             if (failure == null) {
                 result.complete(new RetryResult<>(value, ambiguous));
             } else {
                 handleFailure(CompletionCause.of(failure));
             }
-        }));
+        });
         if (result.isDone()) {
             next.cancel(false);
         }

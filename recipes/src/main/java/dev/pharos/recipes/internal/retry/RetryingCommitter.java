@@ -1,6 +1,7 @@
 package dev.pharos.recipes.internal.retry;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
@@ -165,7 +166,7 @@ public final class RetryingCommitter {
                 Watcher watcher = client.watchAsync(
                         WatchOptions.key(key).fromRevision(sinceRevision + 1),
                         new TokenHistorySearch(value, latest.get().modRevision(), result));
-                detach(result.whenComplete((revision, failure) -> watcher.close()));
+                whenDone(result, (revision, failure) -> watcher.close());
                 return result;
             });
         }
@@ -216,13 +217,13 @@ public final class RetryingCommitter {
             if (response.isDone()) {
                 return;
             }
-            detach(client.dispatcher().dispatch(request.apply(fence)).whenComplete((result, failure) -> {
+            whenDone(client.dispatcher().dispatch(request.apply(fence)), (result, failure) -> {
                 if (failure == null) {
                     response.complete(result);
                 } else {
                     handleFailure(CompletionCause.of(failure));
                 }
-            }));
+            });
         }
 
         private void handleFailure(Throwable cause) {
@@ -243,13 +244,14 @@ public final class RetryingCommitter {
 
         /** Once the fence is settled, the token shows for certain whether the transaction was applied. */
         private void findToken() {
-            detach(client.dispatcher()
-                    .dispatch(fence.settle())
-                    .thenCompose(settled -> token.orElseThrow().findRevision(client))
-                    .thenCompose(revision -> revision.isPresent()
-                            ? resultAt.apply(revision.get()).thenApply(Optional::of)
-                            : CompletableFuture.completedFuture(Optional.<R>empty()))
-                    .whenComplete((found, failure) -> {
+            whenDone(
+                    client.dispatcher()
+                            .dispatch(fence.settle())
+                            .thenCompose(settled -> token.orElseThrow().findRevision(client))
+                            .thenCompose(revision -> revision.isPresent()
+                                    ? resultAt.apply(revision.get()).thenApply(Optional::of)
+                                    : CompletableFuture.completedFuture(Optional.<R>empty())),
+                    (found, failure) -> {
                         if (failure != null) {
                             handleFailure(CompletionCause.of(failure));
                         } else if (found.isPresent()) {
@@ -258,7 +260,7 @@ public final class RetryingCommitter {
                             ambiguous = false;
                             send();
                         }
-                    }));
+                    });
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.pharos.server.api.console;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Caller;
@@ -337,16 +338,17 @@ final class PageResponder implements AutoCloseable {
             }
             CompletableFuture<Void> finished = new CompletableFuture<>();
             CompletableFuture<?> previous = lastTasks.put(tenant, finished);
-            detach(Objects.requireNonNullElse(previous, CompletableFuture.completedFuture(null))
-                    .thenRunAsync(task, threads)
-                    .whenComplete((done, failure) -> {
+            whenDone(
+                    Objects.requireNonNullElse(previous, CompletableFuture.completedFuture(null))
+                            .thenRunAsync(task, threads),
+                    (done, failure) -> {
                         memory.close();
                         lastTasks.remove(tenant, finished);
                         // After the close, the rest of the tenant's tasks is dropped.
                         if (!threads.isShutdown()) {
                             finished.complete(null);
                         }
-                    }));
+                    });
         }
 
         @Override

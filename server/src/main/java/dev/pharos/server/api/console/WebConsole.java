@@ -1,6 +1,6 @@
 package dev.pharos.server.api.console;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.server.api.console.page.PageRenderer;
@@ -98,9 +98,9 @@ public final class WebConsole implements AutoCloseable {
             ServerCallStreamObserver<RenderResponse> call = (ServerCallStreamObserver<RenderResponse>) observer;
             call.setOnCancelHandler(() -> {});
             Tenant tenant = ChargedCall.currentAccount().tenant();
-            detach(responder
-                    .render(request, ClientCredentials.current(), tenant, call::isCancelled)
-                    .whenComplete((json, failure) -> {
+            whenDone(
+                    responder.render(request, ClientCredentials.current(), tenant, call::isCancelled),
+                    (json, failure) -> {
                         if (failure == null) {
                             call.onNext(
                                     RenderResponse.newBuilder().setJson(json).build());
@@ -109,7 +109,7 @@ public final class WebConsole implements AutoCloseable {
                             call.onError(
                                     toStatus(PageResponder.explain(failure)).asRuntimeException());
                         }
-                    }));
+                    });
         }
 
         private static Status toStatus(PageException failure) {

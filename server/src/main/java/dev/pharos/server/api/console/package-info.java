@@ -1,6 +1,4 @@
-/**
- * The HTTP side of the web console. {@link WebConsole} explains the design.
- */
+/** The HTTP side of the web console. {@link WebConsole} explains the design. */
 @NullMarked
 package dev.pharos.server.api.console;
 

@@ -1,6 +1,6 @@
 package dev.pharos.server.api.followers;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.protobuf.ByteString;
@@ -267,20 +267,18 @@ final class FollowerAckWriter {
     private <T> void send(Supplier<CompletionStage<T>> request, Consumer<T> onSuccess, Consumer<Throwable> onFailure) {
         isWriting = true;
         // The operations may also throw.
-        detach(CompletableFuture.completedFuture(request)
-                .thenCompose(Supplier::get)
-                .whenComplete((response, failure) -> {
-                    synchronized (this) {
-                        isWriting = false;
-                        isPaused = failure != null;
-                        if (failure != null) {
-                            onFailure.accept(failure);
-                        } else {
-                            onSuccess.accept(response);
-                        }
-                        write();
-                    }
-                }));
+        whenDone(CompletableFuture.completedFuture(request).thenCompose(Supplier::get), (response, failure) -> {
+            synchronized (this) {
+                isWriting = false;
+                isPaused = failure != null;
+                if (failure != null) {
+                    onFailure.accept(failure);
+                } else {
+                    onSuccess.accept(response);
+                }
+                write();
+            }
+        });
     }
 
     /**

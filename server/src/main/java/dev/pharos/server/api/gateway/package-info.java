@@ -1,6 +1,4 @@
-/**
- * etcd's JSON gateway under {@code /v3/}. {@link JsonGateway} explains the design.
- */
+/** etcd's JSON gateway under {@code /v3/}. {@link JsonGateway} explains the design. */
 @NullMarked
 package dev.pharos.server.api.gateway;
 

@@ -1,6 +1,6 @@
 package dev.pharos.server.api.grpc;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.protobuf.Message;
 import dev.pharos.kvstore.auth.Principal;
@@ -241,14 +241,13 @@ public final class AuthInterceptor implements ServerInterceptor {
             }
             isWaiting = true;
             call.charged().retain();
-            detach(member.reads()
-                    .confirm()
-                    .whenCompleteAsync(
-                            (confirmed, failure) -> {
-                                call.charged().release();
-                                inOrder(() -> resume(request));
-                            },
-                            loop));
+            whenDone(
+                    member.reads().confirm(),
+                    (confirmed, failure) -> {
+                        call.charged().release();
+                        inOrder(() -> resume(request));
+                    },
+                    loop);
             return true;
         }
 

@@ -1,6 +1,6 @@
 package dev.pharos.server.api.v2;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -316,16 +316,16 @@ final class V2KeysHandler implements V2Api.Handler {
                 shared = new SharedEncoding(event.index(), encode(event, call, Tenant.SERVER));
                 lastEncoded = shared;
             }
-            detach(shared.result()
-                    .whenCompleteAsync(
-                            (encoded, failure) -> {
-                                if (failure == null) {
-                                    call.write(encoded.json(), request.fields().getStream() ? this::poll : this::end);
-                                } else {
-                                    end();
-                                }
-                            },
-                            call.exchange().executor()));
+            whenDone(
+                    shared.result(),
+                    (encoded, failure) -> {
+                        if (failure == null) {
+                            call.write(encoded.json(), request.fields().getStream() ? this::poll : this::end);
+                        } else {
+                            end();
+                        }
+                    },
+                    call.exchange().executor());
         }
 
         void end() {

@@ -1,6 +1,6 @@
 package dev.pharos.server.cluster.leader;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.MemberContext;
@@ -64,9 +64,9 @@ public final class AutoCompactionTask {
 
     private void compact(long revision) {
         log.info("starting auto compaction").with("revision", revision).write();
-        detach(member.ownWrites()
-                .compact(revision)
-                .whenComplete((done, failure) -> timer.execute(() -> onCompacted(revision, failure))));
+        whenDone(
+                member.ownWrites().compact(revision),
+                (done, failure) -> timer.execute(() -> onCompacted(revision, failure)));
     }
 
     private void onCompacted(long revision, @Nullable Throwable failure) {

@@ -1,6 +1,4 @@
-/**
- * A small HTTP/1.1 server on Netty. Start at {@link HttpConnection}.
- */
+/** A small HTTP/1.1 server on Netty. Start at {@link HttpConnection}. */
 @NullMarked
 package dev.pharos.server.network.http;
 

@@ -282,7 +282,10 @@ public final class PeerConnections {
 
         /** Queues a message; returns false if the queue is full. */
         boolean post(RaftMessage message) {
-            if (closed || pending.incrementAndGet() > MAX_QUEUED + MAX_OPEN_REQUESTS) {
+            if (closed) {
+                return false;
+            }
+            if (pending.incrementAndGet() > MAX_QUEUED + MAX_OPEN_REQUESTS) {
                 pending.decrementAndGet();
                 return false;
             }

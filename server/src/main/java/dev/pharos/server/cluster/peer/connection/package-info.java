@@ -1,6 +1,4 @@
-/**
- * The connections to one other member, and their codecs. {@link PeerConnections} explains the design.
- */
+/** The connections to one other member, and their codecs. {@link PeerConnections} explains the design. */
 @NullMarked
 package dev.pharos.server.cluster.peer.connection;
 
