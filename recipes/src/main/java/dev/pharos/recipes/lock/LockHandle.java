@@ -1,6 +1,7 @@
 package dev.pharos.recipes.lock;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.internal.Futures;
@@ -84,15 +85,18 @@ public final class LockHandle implements AutoCloseable {
     CompletableFuture<LockHandle> downgrade() {
         String readKey = position.keys().get(1);
         setDowngrading(true);
-        return position.commitWithRetries(Txn.when(position.guard(readKey)).then(Delete.key(key)), () -> true)
+        CompletableFuture<LockHandle> reading = position.commitWithRetries(
+                        Txn.when(position.guard(readKey)).then(Delete.key(key)), () -> true)
                 .thenApply(result -> {
                     if (!result.succeeded()) {
                         foundMissing.complete(null);
                         throw new LockLostException("the write lock was lost before it could be downgraded: " + this);
                     }
                     return convertTo(readKey);
-                })
-                .whenComplete((next, failure) -> setDowngrading(false));
+                });
+        // If the caller cancels this very stage, this handle stays open and can still release both keys.
+        whenDone(reading, (next, failure) -> setDowngrading(false));
+        return reading;
     }
 
     private synchronized void setDowngrading(boolean isDowngrading) {

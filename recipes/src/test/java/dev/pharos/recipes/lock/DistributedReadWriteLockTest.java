@@ -3,6 +3,7 @@ package dev.pharos.recipes.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
@@ -11,6 +12,7 @@ import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.testservers.EveryServer;
+import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,6 +103,22 @@ final class DistributedReadWriteLockTest extends SharedServerTestBase {
             writes.forEach(CompletableFuture::join);
             reading.join().close();
             assertThat(lost).isNotDone();
+        }
+    }
+
+    @Test
+    void closing_the_write_handle_releases_the_lock_after_a_cancelled_downgrade() throws InterruptedException {
+        try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(server.endpoint());
+                Client slow = Client.connect(proxy.endpoint());
+                Session slowSession = Session.open(slow, TTL)) {
+            DistributedReadWriteLock slowLock = DistributedReadWriteLock.of(slowSession, "lock");
+            LockHandle writing = slowLock.writeLock().tryAcquire().orElseThrow();
+            proxy.delay(() -> Duration.ofMillis(200));
+            assertThat(slowLock.downgradeAsync(writing).cancel(false)).isTrue();
+            keys.awaitCount(1);
+            slow.kv().get("a response that follows that of the downgrade");
+            writing.close();
+            keys.awaitCount(0);
         }
     }
 
