@@ -46,12 +46,14 @@ import java.util.regex.Pattern;
 /**
  * The threads, users and answers that Consul's and Eureka's API share.
  *
- * <p>Both APIs read from the agent's own copy of the registry ({@link GuardedView}), so polling clients don't load the
- * cluster, and still get answers while it is away. The agent therefore checks reads itself, against the rights that
- * {@link Users} has loaded. Writes use the caller's own credentials, so the cluster checks them.
+ * <p>Both APIs read services from the agent's own copy of the registry ({@link GuardedView}), so polling clients don't
+ * load the cluster, and still get answers while it is away. The agent therefore checks these reads itself, against the
+ * rights that {@link Users} has loaded. Eureka's writes and Consul's keys use the caller's own credentials, so the
+ * cluster checks them. Consul's local services are written with the token of their owner, on a thread of their own, so
+ * each endpoint that changes them must check the caller itself.
  *
- * <p>Requests and all state belong to one event loop. {@link AnswerCache} renders answers from immutable values on a
- * second thread, where users take turns, or addresses in a cluster without users.
+ * <p>Requests and all other state belong to one event loop. {@link AnswerCache} renders answers from immutable values
+ * on a second thread, where users take turns, or addresses in a cluster without users.
  */
 public final class CompatibilityServer implements AutoCloseable {
     /** The largest value of a key in Consul. */

@@ -34,7 +34,8 @@ import java.util.Optional;
  *
  * <p>A command is an {@code InternalRaftRequest} or a v2 request, as in etcd's log, so that members of both products
  * can share a cluster. Its effect depends only on the entry and the {@link ReplicatedState}. A rejected command changes
- * nothing, and is rejected by every member.
+ * nothing, and is rejected by every member. A transaction whose response is too large is different: it is applied, and
+ * only its caller gets an error.
  *
  * <p>The changes of all entries in a batch become visible with one write, which also stores the applied index. After
  * that the callers get their results, and then the listeners get the changes. So a client can read what it has written,

@@ -34,8 +34,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The raft loop: owns the {@link RaftCore}, feeds it the inputs from the mailbox, and carries out its output. A turn
- * takes all waiting inputs and then one {@link Ready}, so batches grow with the load and need no timer. It never
- * blocks: other actors do the slow work, and their confirmations come back as inputs.
+ * takes a batch of the waiting inputs and then one {@link Ready}, so batches grow with the load and need no timer. It
+ * never blocks: other actors do the slow work, and their confirmations come back as inputs.
  */
 final class RaftLoop extends MailboxActor<LoopInput> {
     private static final int MAX_AT_ONCE = 1024;

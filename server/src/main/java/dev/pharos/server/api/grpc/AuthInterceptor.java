@@ -42,8 +42,11 @@ import org.jspecify.annotations.Nullable;
  * to its tenant. It must be the last interceptor. The writes that a call causes are limited, audited and counted by the
  * {@link dev.pharos.kvstore.operations.WriteGate}.
  *
- * <p>A service can't forget a check, because it only gets the requests that are allowed, and a member doesn't start
- * with a method that the table lacks. Each call is wrapped in both directions: a listener, which runs on the call's
+ * <p>A service gets only the requests that meet their method's requirement and whose footprint the caller may access,
+ * and a member doesn't start with a method that the table lacks. Where the request does not name all the keys, as for
+ * the console's pages, followers, locks and elections, the service must check the rest itself.
+ *
+ * <p>Each call is wrapped in both directions: a listener, which runs on the call's
  * event loop, checks the requests, and an {@link AuthorizedCall} checks again before each response, on whichever thread
  * sends it.
  *
