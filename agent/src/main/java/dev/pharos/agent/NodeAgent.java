@@ -1,5 +1,7 @@
 package dev.pharos.agent;
 
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
+
 import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.consul.ConsulApi;
 import dev.pharos.agent.compat.consul.LocalServices;
@@ -46,7 +48,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -123,7 +124,7 @@ final class NodeAgent {
         parts.listen("DNS", "--dns-addr", options.dnsAddress, address -> new DnsServer(address, responder));
         openHttp(new AgentApi.Sources(
                 files, () -> registered.map(LocalServices::statuses).orElse(List.of()), sites, metrics, proxy));
-        Future<?> unused = timer.scheduleWithFixedDelay(files::scan, 0, 1, TimeUnit.SECONDS);
+        repeat(timer, files::scan, 0, 1, TimeUnit.SECONDS);
         LOG.log(
                 System.Logger.Level.INFO,
                 "started for the cluster at {0}; the services in {1} will be registered as {2}",

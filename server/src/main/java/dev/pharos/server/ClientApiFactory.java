@@ -1,6 +1,6 @@
 package dev.pharos.server;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
 import dev.pharos.kvstore.backup.AccountsHistory;
 import dev.pharos.kvstore.datadir.DataDir;
@@ -151,7 +151,7 @@ record ClientApiFactory(
         memory().measure(member);
         long millis = HeapBudget.REBALANCE_INTERVAL.toMillis();
         ScheduledExecutorService timer = context.pools().timer();
-        detach(timer.scheduleWithFixedDelay(memory().budget()::rebalance, millis, millis, TimeUnit.MILLISECONDS));
+        repeat(timer, memory().budget()::rebalance, millis, millis, TimeUnit.MILLISECONDS);
         monitor.start(() -> {
             context.traffic().advance(System.nanoTime());
             context.quotas().recount();

@@ -100,6 +100,7 @@ import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -319,7 +320,8 @@ public final class KvServer implements AutoCloseable {
     /** Any thread. Reports the removal a second later, so that the answer to the removal request still leaves. */
     private void onMemberRemoved() {
         if (removalReported.compareAndSet(false, true)) {
-            detach(pools.timer().schedule(() -> onFailure.accept(new MemberRemovedException()), 1, TimeUnit.SECONDS));
+            Future<?> unused =
+                    pools.timer().schedule(() -> onFailure.accept(new MemberRemovedException()), 1, TimeUnit.SECONDS);
         }
     }
 

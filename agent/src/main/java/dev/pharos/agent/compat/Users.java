@@ -1,6 +1,7 @@
 package dev.pharos.agent.compat;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -101,7 +102,7 @@ final class Users implements AutoCloseable {
                         Objects.requireNonNull(login).client().close())
                 .build();
         this.logins = new LoginQueue(loop);
-        detach(loop.scheduleWithFixedDelay(this::checkAll, 0, CHECK_SECONDS, TimeUnit.SECONDS));
+        repeat(loop, this::checkAll, 0, CHECK_SECONDS, TimeUnit.SECONDS);
     }
 
     private void checkAll() {
@@ -187,7 +188,7 @@ final class Users implements AutoCloseable {
         if (first == null) {
             first = logins.submit(token.substring(0, token.indexOf(':')), address, () -> tryFirst(token))
                     .whenComplete((user, failure) -> pending.remove(token));
-            detach(pending.put(token, first));
+            var unused = pending.put(token, first);
         }
         return first;
     }

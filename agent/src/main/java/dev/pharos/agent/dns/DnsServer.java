@@ -127,7 +127,7 @@ public final class DnsServer implements AutoCloseable {
                 detach(responder
                         .respond(ByteBufUtil.getBytes(packet.content()), Transport.UDP)
                         .thenAccept(response -> response.ifPresent(bytes ->
-                                ctx.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(bytes), sender)))));
+                                detach(ctx.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(bytes), sender))))));
             }
         }
 
@@ -147,7 +147,8 @@ public final class DnsServer implements AutoCloseable {
             detach(responder
                     .respond(ByteBufUtil.getBytes(question), Transport.TCP)
                     .thenAccept(response -> response.ifPresentOrElse(
-                            bytes -> ctx.writeAndFlush(Unpooled.wrappedBuffer(bytes)), ctx::close)));
+                            bytes -> detach(ctx.writeAndFlush(Unpooled.wrappedBuffer(bytes))),
+                            () -> detach(ctx.close()))));
         }
 
         @Override

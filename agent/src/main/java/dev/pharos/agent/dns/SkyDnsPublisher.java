@@ -1,6 +1,7 @@
 package dev.pharos.agent.dns;
 
 import static dev.pharos.runtime.text.JsonBuilder.object;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
 import com.google.common.collect.Lists;
 import com.google.gson.JsonPrimitive;
@@ -27,7 +28,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -85,7 +85,7 @@ public final class SkyDnsPublisher implements AutoCloseable {
         String election = target.path() + ".publishers/" + mark;
         this.latch = LeaderLatch.of(Election.of(session, election), "pharos-agent");
         latch.start();
-        Future<?> unused = thread.scheduleWithFixedDelay(this::check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        repeat(thread, this::check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void check() {

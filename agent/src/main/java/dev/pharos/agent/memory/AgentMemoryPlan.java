@@ -1,5 +1,7 @@
 package dev.pharos.agent.memory;
 
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Policy;
 import dev.pharos.discovery.catalog.CatalogBudget;
@@ -7,7 +9,6 @@ import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.wire.internal.FairBudget;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -82,7 +83,7 @@ public final class AgentMemoryPlan implements AutoCloseable {
         HeapBudget.require(MAX_KEY_READ_BYTES < FOLLOWED_KEY_BYTES, "the largest read of keys must be followed");
         budget.reserve("runtime", RUNTIME_BYTES);
         long millis = HeapBudget.REBALANCE_INTERVAL.toMillis();
-        Future<?> unused = timer.scheduleWithFixedDelay(budget::rebalance, millis, millis, TimeUnit.MILLISECONDS);
+        repeat(timer, budget::rebalance, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     /** The owner of a copy or a cache reports its use here. */

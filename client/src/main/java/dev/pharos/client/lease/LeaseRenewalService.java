@@ -1,6 +1,5 @@
 package dev.pharos.client.lease;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.CallbackDispatcher;
@@ -134,7 +133,7 @@ public final class LeaseRenewalService implements AutoCloseable {
     /** Revokes a lease in the background. Does nothing else if that fails, since the lease then expires. */
     void revoke(long lease) {
         CompletableFuture<?> revoked = revocation.apply(lease);
-        detach(revocations.put(lease, revoked));
+        var unused = revocations.put(lease, revoked);
         whenDone(revoked, (done, failure) -> revocations.remove(lease));
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.haproxy.runtime;
 
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
+
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.haproxy.config.BackendSection;
@@ -25,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -97,8 +98,7 @@ public final class RunningHaproxy implements SyncTarget {
     /** Creates the object and its background thread. HAProxy doesn't have to run yet. */
     public static RunningHaproxy open(RunningHaproxyOptions options) {
         RunningHaproxy proxy = new RunningHaproxy(options);
-        Future<?> unused = proxy.timer.scheduleWithFixedDelay(
-                proxy::deleteIdle, DRAIN_CHECK_MILLIS, DRAIN_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        repeat(proxy.timer, proxy::deleteIdle, DRAIN_CHECK_MILLIS, DRAIN_CHECK_MILLIS, TimeUnit.MILLISECONDS);
         return proxy;
     }
 

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.operations;
 
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.kvstore.alarm.Alarm.Kind;
@@ -15,7 +16,6 @@ import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.Request;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
@@ -60,7 +60,7 @@ public final class V2Operations {
             LongPredicate lacksV2,
             ScheduledExecutorService timer) {
         V2Operations operations = new V2Operations(member, gate, quotaBytes, lacksV2, timer);
-        Future<?> unused = timer.scheduleWithFixedDelay(operations::check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        repeat(timer, operations::check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         return operations;
     }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.recipes.cache.CacheFile.SavedSnapshot;
 import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.value.Bytes;
 import java.io.BufferedInputStream;

@@ -1,6 +1,5 @@
 package dev.pharos.recipes.queue;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
@@ -131,7 +130,11 @@ public final class WorkQueue implements AutoCloseable {
         try {
             return Futures.awaitInterruptibly(polling);
         } catch (InterruptedException interruption) {
-            detach(polling.thenAccept(late -> late.ifPresent(ClaimedItem::close)));
+            whenDone(polling, (late, failure) -> {
+                if (failure == null) {
+                    late.ifPresent(ClaimedItem::close);
+                }
+            });
             throw interruption;
         }
     }

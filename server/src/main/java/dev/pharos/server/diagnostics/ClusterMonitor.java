@@ -1,6 +1,7 @@
 package dev.pharos.server.diagnostics;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.apply.ReplicatedState;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -52,7 +52,7 @@ public final class ClusterMonitor implements AutoCloseable {
     /** The last question to each member. Changed under the lock of {@code this}. */
     private final Map<Long, CompletableFuture<?>> questions = new ConcurrentHashMap<>();
 
-    /** Oldest first.  */
+    /** Oldest first. */
     @GuardedBy("this")
     private final Deque<ClusterSnapshot> snapshots = new ArrayDeque<>();
 
@@ -100,7 +100,7 @@ public final class ClusterMonitor implements AutoCloseable {
         timeline.load(member.store().revision());
         reporter.start(hasOldData());
         sample(afterSample);
-        Future<?> unused = thread.scheduleWithFixedDelay(() -> sample(afterSample), 1, 1, TimeUnit.SECONDS);
+        repeat(thread, () -> sample(afterSample), 1, 1, TimeUnit.SECONDS);
     }
 
     private void sample(Runnable afterSample) {

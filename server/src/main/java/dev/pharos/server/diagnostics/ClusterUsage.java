@@ -69,7 +69,7 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
     private final Executor workers;
     private final StoredUsage stored;
 
-    /** The reports that are being made. Those who ask meanwhile share them.  */
+    /** The reports that are being made. Those who ask meanwhile share them. */
     @GuardedBy("this")
     private final Map<Window, CompletableFuture<UsageTable>> reports = new EnumMap<>(Window.class);
 

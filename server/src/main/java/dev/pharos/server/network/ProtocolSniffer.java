@@ -8,6 +8,7 @@ import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalWriteBufferingAndExceptionHandlerUtils;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -44,7 +45,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        timeoutTask = ctx.executor().schedule((Runnable) ctx::close, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        timeoutTask = ctx.executor().schedule(() -> detach(ctx.close()), timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -128,7 +129,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
         public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
             if (!(message instanceof ByteBuf small) || small.readableBytes() > SMALL_BYTES) {
                 writeBuffer(ctx);
-                detach(ctx.write(message, promise));
+                ChannelFuture unused = ctx.write(message, promise);
                 return;
             }
             ByteBuf target = buffer;

@@ -1,6 +1,6 @@
 package dev.pharos.server.process;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
 import dev.pharos.kvstore.activestore.ActiveStore;
 import dev.pharos.kvstore.backend.Backend;
@@ -205,7 +205,7 @@ public final class GrpcServiceSet implements AutoCloseable {
             KvOperations kv, LeaseOperations leases, WatchHub hub, ServiceContext context) {
         FollowerService service = new FollowerService(
                 kv, leases, hub, context.peers(), context.callMemory(), context.quotas(), maxTxnOperations(context));
-        detach(context.pools().timer().scheduleWithFixedDelay(service::tick, 1, 1, TimeUnit.SECONDS));
+        repeat(context.pools().timer(), service::tick, 1, 1, TimeUnit.SECONDS);
         return service;
     }
 

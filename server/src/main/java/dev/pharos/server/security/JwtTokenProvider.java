@@ -1,6 +1,6 @@
 package dev.pharos.server.security;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -72,7 +72,7 @@ final class JwtTokenProvider implements TokenProvider {
                 reason -> log.warn("changed JWT keys can't be used; the previous ones stay in use")
                         .with("error", reason)
                         .write());
-        detach(thread.scheduleWithFixedDelay(ring::refresh, 1, 1, TimeUnit.SECONDS));
+        repeat(thread, ring::refresh, 1, 1, TimeUnit.SECONDS);
     }
 
     private static <K, V> Cache<K, V> newCache() {

@@ -1,6 +1,7 @@
 package dev.pharos.agent.compat.consul;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -90,8 +91,7 @@ public final class ConsulApi implements HttpService.Handler {
         server.metrics().add("consul_blocked_queries", "Blocking queries that wait for a change.", parked::size);
         server.memory().budget().measure("registrations", AgentMemoryPlan.REGISTRATION_BYTES, local::heapBytes);
         server.onRightsChange(() -> catalogs.values().forEach(IndexedCatalog::raiseAll));
-        detach(server.loop()
-                .scheduleWithFixedDelay(this::reviewOwners, REVIEW_SECONDS, REVIEW_SECONDS, TimeUnit.SECONDS));
+        repeat(server.loop(), this::reviewOwners, REVIEW_SECONDS, REVIEW_SECONDS, TimeUnit.SECONDS);
         GuardedView view = catalog(server.registry().site()).view();
         AgentEndpoints agent = new AgentEndpoints(local, server.registry().keys(), view);
         KeyEndpoints keys = new KeyEndpoints(server, parked, view);

@@ -30,7 +30,7 @@ final class LoadGenerator {
     private final Semaphore slots;
     private final SplittableRandom random = new SplittableRandom();
 
-    /** How often each error occurred.  */
+    /** How often each error occurred. */
     @GuardedBy("itself")
     private final Map<String, Integer> errors = new TreeMap<>();
 

@@ -1,9 +1,6 @@
 package dev.pharos.cli.frame.output;
 
 import com.google.protobuf.Message;
-import dev.pharos.cli.frame.output.ResponseFormat.ByteDisplay;
-import dev.pharos.cli.frame.output.ResponseFormat.EndpointHealthResult;
-import dev.pharos.cli.frame.output.ResponseFormat.EndpointResponse;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleGetResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleListResponse;

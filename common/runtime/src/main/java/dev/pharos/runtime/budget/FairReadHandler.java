@@ -224,7 +224,8 @@ public final class FairReadHandler extends ChannelDuplexHandler {
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         isClosing |= wastedFramesInTurn > 0 && !waiting.isEmpty();
         if (isClosing) {
-            detach(ctx.executor().schedule(() -> ctx.close(promise), FLOOD_CLOSE_MILLIS, TimeUnit.MILLISECONDS));
+            detach(ctx.executor()
+                    .schedule(() -> detach(ctx.close(promise)), FLOOD_CLOSE_MILLIS, TimeUnit.MILLISECONDS));
         } else {
             detach(ctx.close(promise));
         }

@@ -121,7 +121,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     private void closeAfter(ChannelHandlerContext ctx, Duration time) {
         cancelTimeout();
         if (ctx.channel().isOpen()) {
-            timeout = ctx.executor().schedule((Runnable) ctx::close, time.toMillis(), TimeUnit.MILLISECONDS);
+            timeout = ctx.executor().schedule(() -> detach(ctx.close()), time.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

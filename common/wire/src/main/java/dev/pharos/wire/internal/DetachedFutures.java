@@ -10,6 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,7 @@ public final class DetachedFutures {
 
     /**
      * Logs the failure of a {@link CompletableFuture} or of one of Netty's futures. The futures of the JDK's executors
-     * have no listeners, so their tasks must catch their own exceptions.
+     * have no listeners, so use {@link #repeat} for their periodic tasks.
      */
     public static void detach(java.util.concurrent.Future<?> future) {
         if (future instanceof CompletableFuture<?> stage) {
@@ -46,19 +48,28 @@ public final class DetachedFutures {
 
     /** Like {@code whenComplete} at the end of a chain. The callback handles failures, so only its own are logged. */
     public static <T> void whenDone(CompletionStage<T> stage, BiConsumer<? super T, ? super Throwable> callback) {
-        CompletionStage<T> unused = stage.whenComplete((result, failure) -> run(callback, result, failure));
+        CompletionStage<T> unused =
+                stage.whenComplete((result, failure) -> runAndLog(() -> callback.accept(result, failure)));
     }
 
     /** Like {@link #whenDone(CompletionStage, BiConsumer)}, with the callback on an executor. */
     public static <T> void whenDone(
             CompletionStage<T> stage, BiConsumer<? super T, ? super Throwable> callback, Executor executor) {
-        CompletionStage<T> unused =
-                stage.whenCompleteAsync((result, failure) -> run(callback, result, failure), executor);
+        CompletionStage<T> unused = stage.whenCompleteAsync(
+                (result, failure) -> runAndLog(() -> callback.accept(result, failure)), executor);
     }
 
-    private static <T> void run(BiConsumer<? super T, ? super Throwable> callback, T result, Throwable failure) {
+    /**
+     * Runs a task with a fixed delay until the executor is shut down. An exception is logged, and does not cancel the
+     * later runs, as it silently would with {@code scheduleWithFixedDelay}.
+     */
+    public static void repeat(ScheduledExecutorService timer, Runnable task, long first, long delay, TimeUnit unit) {
+        Object unused = timer.scheduleWithFixedDelay(() -> runAndLog(task), first, delay, unit);
+    }
+
+    private static void runAndLog(Runnable task) {
         try {
-            callback.accept(result, failure);
+            task.run();
         } catch (RuntimeException | Error thrown) {
             log(thrown);
         }

@@ -1,6 +1,7 @@
 package dev.pharos.wire.internal;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +11,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +44,25 @@ final class DetachedFuturesTest {
         succeeding.complete(null);
         failing.completeExceptionally(Status.UNAVAILABLE.asRuntimeException());
         assertThat(warnings).hasSize(3);
+    }
+
+    @Test
+    void a_periodic_task_runs_again_after_it_has_failed() throws InterruptedException {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        CountDownLatch runs = new CountDownLatch(2);
+        try {
+            Runnable failsOnce = () -> {
+                runs.countDown();
+                if (runs.getCount() == 1) {
+                    throw new IllegalStateException();
+                }
+            };
+            repeat(timer, failsOnce, 0, 1, TimeUnit.MILLISECONDS);
+            assertThat(runs.await(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(warnings).hasSize(1);
+        } finally {
+            timer.shutdownNow();
+        }
     }
 
     @Test

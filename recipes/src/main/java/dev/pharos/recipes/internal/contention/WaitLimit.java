@@ -1,6 +1,7 @@
 package dev.pharos.recipes.internal.contention;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.recipes.internal.retry.Timeouts;
@@ -64,7 +65,11 @@ public final class WaitLimit {
             return Futures.awaitInterruptibly(result);
         } catch (InterruptedException interruption) {
             result.cancel(false);
-            detach(result.thenAccept(release));
+            whenDone(result, (late, failure) -> {
+                if (failure == null) {
+                    release.accept(late);
+                }
+            });
             throw interruption;
         } catch (SessionLostException lost) {
             throw lost.rethrown();

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.followers;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.Objects.requireNonNullElse;
 
@@ -145,11 +146,13 @@ final class FollowerAckWriter {
         write();
         long renewed = lease;
         if (renewed != NO_LEASE && ticks % TICKS_PER_RENEWAL == 0) {
-            leases.renew(renewed).thenAccept(response -> {
-                if (response.getTTL() <= 0) {
-                    onLeaseLost(renewed);
-                }
-            });
+            detach(leases.renew(renewed)
+                    .thenAccept(response -> {
+                        if (response.getTTL() <= 0) {
+                            onLeaseLost(renewed);
+                        }
+                    })
+                    .toCompletableFuture());
         }
     }
 

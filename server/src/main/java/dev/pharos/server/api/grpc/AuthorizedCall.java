@@ -54,7 +54,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     private final @Nullable CallAudit audit;
     private final @Nullable CallUsage usage;
 
-    /** The state that was checked last.  */
+    /** The state that was checked last. */
     @GuardedBy("this")
     private @Nullable AuthState checked;
 

@@ -1,6 +1,7 @@
 package dev.pharos.server.api.grpc;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
 import dev.pharos.kvstore.proposal.LinearizableReads;
 import dev.pharos.kvstore.watch.WatchStreamHandle;
@@ -8,7 +9,6 @@ import dev.pharos.wire.internal.CallHeaders;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +41,7 @@ public final class WatchConfirmations {
     public static WatchConfirmations start(LinearizableReads reads, ScheduledExecutorService timer) {
         WatchConfirmations confirmations = new WatchConfirmations(reads);
         long nanos = CallHeaders.CONFIRMATION_INTERVAL.toNanos() / TURNS;
-        Future<?> unused = timer.scheduleWithFixedDelay(confirmations::confirmNext, nanos, nanos, TimeUnit.NANOSECONDS);
+        repeat(timer, confirmations::confirmNext, nanos, nanos, TimeUnit.NANOSECONDS);
         return confirmations;
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.server.cluster.leader;
 
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
+
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.DowngradeTarget;
 import dev.pharos.kvstore.cluster.EtcdVersions;
@@ -61,8 +63,7 @@ public final class ClusterVersionMonitor {
             await(updateVersion());
         }
         reportChange();
-        Future<?> unused = timer.scheduleWithFixedDelay(
-                this::check, CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        repeat(timer, this::check, CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         long nanos = downgradeInterval.toNanos();
         if (nanos > 0) {
             Future<?> unusedToo =

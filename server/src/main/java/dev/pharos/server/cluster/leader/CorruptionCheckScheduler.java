@@ -1,5 +1,7 @@
 package dev.pharos.server.cluster.leader;
 
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
+
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
@@ -17,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -66,8 +67,7 @@ public final class CorruptionCheckScheduler implements AutoCloseable {
 
     private void schedule(Check check, Duration interval) {
         long nanos = interval.toNanos();
-        Future<?> unused =
-                executor.scheduleWithFixedDelay(() -> runIfLeader(check), nanos, nanos, TimeUnit.NANOSECONDS);
+        repeat(executor, () -> runIfLeader(check), nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Never throws, because that would end the schedule. */

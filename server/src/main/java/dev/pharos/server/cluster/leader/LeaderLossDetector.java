@@ -1,7 +1,8 @@
 package dev.pharos.server.cluster.leader;
 
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
+
 import java.time.Duration;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -24,7 +25,7 @@ public final class LeaderLossDetector {
 
     public void start(ScheduledExecutorService timer, Duration electionTimeout) {
         long nanos = electionTimeout.toNanos();
-        Future<?> unused = timer.scheduleWithFixedDelay(this::check, nanos, nanos, TimeUnit.NANOSECONDS);
+        repeat(timer, this::check, nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     void check() {

@@ -10,6 +10,7 @@ import dev.pharos.server.network.limits.ReceiveBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -355,8 +356,9 @@ public final class HttpConnection extends ChannelDuplexHandler {
             account.setHeldBytes(0);
         }
         ctx.channel().config().setAutoRead(true);
-        ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> ((DuplexChannel) ctx.channel()).shutdownOutput());
-        detach(ctx.executor().schedule((Runnable) ctx::close, LINGER_MILLIS, TimeUnit.MILLISECONDS));
+        ctx.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                .addListener(sent -> detach(((DuplexChannel) ctx.channel()).shutdownOutput()));
+        detach(ctx.executor().schedule(() -> detach(ctx.close()), LINGER_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     private void regulateReading(ChannelHandlerContext ctx) {
@@ -401,7 +403,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
             exchange.reportDisconnect();
             detach(ctx.close());
         } else if (decoder.undecodedBytes() > 0) {
-            detach(ctx.executor().schedule((Runnable) ctx::close, LAST_ANSWERS_MILLIS, TimeUnit.MILLISECONDS));
+            detach(ctx.executor().schedule(() -> detach(ctx.close()), LAST_ANSWERS_MILLIS, TimeUnit.MILLISECONDS));
         }
     }
 
@@ -498,7 +500,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         @Override
         public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) throws Exception {
             if (message instanceof ByteBuf) {
-                detach(ctx.write(message, promise));
+                ChannelFuture unused = ctx.write(message, promise);
             } else {
                 super.write(ctx, message, promise);
             }

@@ -1,6 +1,6 @@
 package dev.pharos.server.network.tls;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.runtime.process.CertificateAuthority;
@@ -54,7 +54,7 @@ public final class MemberTls implements AutoCloseable {
         this.peers = open("peer", options.security().peer(), urls.listenPeer(), urls.advertisePeer());
         for (TlsContext context : List.of(clients, peers)) {
             if (!context.refresh().firstToExpire().isEmpty()) {
-                detach(monitor.scheduleWithFixedDelay(new FileCheck(context), 0, 1, TimeUnit.SECONDS));
+                repeat(monitor, new FileCheck(context), 0, 1, TimeUnit.SECONDS);
             }
         }
     }

@@ -63,7 +63,7 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
 
         @Override
         public void handlerAdded(ChannelHandlerContext ctx) {
-            deadline = ctx.executor().schedule((Runnable) ctx::close, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            deadline = ctx.executor().schedule(() -> detach(ctx.close()), timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
 
         @Override
@@ -120,7 +120,7 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
 
         BudgetedSslHandler(ChannelHandlerContext ctx, SSLEngine engine) {
             super(engine, firstHandshakeOnly(ctx.channel()));
-            this.account = budget.open(ctx.channel(), ctx::close);
+            this.account = budget.open(ctx.channel(), () -> detach(ctx.close()));
             ctx.channel().closeFuture().addListener(closed -> account.setHeldBytes(0));
             handshakeFuture().addListener(done -> {
                 helloBytes = 0;

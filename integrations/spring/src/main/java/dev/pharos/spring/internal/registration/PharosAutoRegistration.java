@@ -1,6 +1,6 @@
 package dev.pharos.spring.internal.registration;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.registration.Registration;
@@ -124,9 +124,11 @@ public final class PharosAutoRegistration implements AutoServiceRegistration, Sm
             }
             LOG.warn(LogMessage.format(
                     "Not registered in Pharos yet, and trying again in the background: %s", failure.getMessage()));
-            detach(registration
-                    .registered()
-                    .thenRun(() -> LOG.info(LogMessage.format("Registered %s in Pharos", instance))));
+            whenDone(registration.registered(), (revision, closed) -> {
+                if (closed == null) {
+                    LOG.info(LogMessage.format("Registered %s in Pharos", instance));
+                }
+            });
         }
     }
 
