@@ -54,16 +54,17 @@ public final class DistributedReadWriteLock {
     }
 
     /**
-     * Turns a write lock into a read lock, so that other readers can acquire theirs.
+     * Turns a write lock into a read lock, so that other readers can acquire theirs. An interrupt does not end the
+     * call.
      *
      * @param write is closed by this call; use the returned handle instead
      * @throws LockLostException if the lock was lost before
      */
     public LockHandle downgrade(LockHandle write) {
-        return Futures.await(downgradeAsync(write));
+        return Futures.awaitUninterruptibly(downgradeAsync(write));
     }
 
-    /** Asynchronous variant of {@link #downgrade}. */
+    /** Asynchronous variant of {@link #downgrade}. Cancelling the future releases the lock. */
     public CompletableFuture<LockHandle> downgradeAsync(LockHandle write) {
         if (!write.key().startsWith(writePrefix)) {
             throw new IllegalArgumentException("not a handle of this write lock: " + write);

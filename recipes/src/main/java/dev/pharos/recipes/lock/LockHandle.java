@@ -81,21 +81,33 @@ public final class LockHandle implements AutoCloseable {
         this.release = release;
     }
 
-    /** Deletes a writer's first key, and closes this handle. The returned handle holds the lock as a reader. */
+    /**
+     * Deletes a writer's first key, and closes this handle. The returned handle holds the lock as a reader. Cancelling
+     * the future cannot stop the deletion, so the lock is released then.
+     */
     CompletableFuture<LockHandle> downgrade() {
         String readKey = position.keys().get(1);
         setDowngrading(true);
-        CompletableFuture<LockHandle> reading = position.commitWithRetries(
+        CompletableFuture<LockHandle> converted = position.commitWithRetries(
                         Txn.when(position.guard(readKey)).then(Delete.key(key)), () -> true)
                 .thenApply(result -> {
                     if (!result.succeeded()) {
-                        foundMissing.complete(null);
+                        if (!isReleased()) {
+                            foundMissing.complete(null);
+                        }
                         throw new LockLostException("the write lock was lost before it could be downgraded: " + this);
                     }
                     return convertTo(readKey);
-                });
-        // If the caller cancels this very stage, this handle stays open and can still release both keys.
-        whenDone(reading, (next, failure) -> setDowngrading(false));
+                })
+                .whenComplete((next, failure) -> setDowngrading(false));
+        CompletableFuture<LockHandle> reading = new CompletableFuture<>();
+        whenDone(converted, (next, failure) -> {
+            if (failure != null) {
+                reading.completeExceptionally(failure);
+            } else if (!reading.complete(next)) {
+                detach(next.closeAsync());
+            }
+        });
         return reading;
     }
 

@@ -107,7 +107,7 @@ final class DistributedReadWriteLockTest extends SharedServerTestBase {
     }
 
     @Test
-    void closing_the_write_handle_releases_the_lock_after_a_cancelled_downgrade() throws InterruptedException {
+    void cancelling_a_downgrade_releases_the_lock() throws InterruptedException {
         try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(server.endpoint());
                 Client slow = Client.connect(proxy.endpoint());
                 Session slowSession = Session.open(slow, TTL)) {
@@ -115,10 +115,8 @@ final class DistributedReadWriteLockTest extends SharedServerTestBase {
             LockHandle writing = slowLock.writeLock().tryAcquire().orElseThrow();
             proxy.delay(() -> Duration.ofMillis(200));
             assertThat(slowLock.downgradeAsync(writing).cancel(false)).isTrue();
-            keys.awaitCount(1);
-            slow.kv().get("a response that follows that of the downgrade");
-            writing.close();
             keys.awaitCount(0);
+            assertThat(writing.isHeld()).isFalse();
         }
     }
 
