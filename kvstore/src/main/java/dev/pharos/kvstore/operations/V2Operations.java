@@ -113,7 +113,6 @@ public final class V2Operations {
         return Optional.empty();
     }
 
-    /** Never throws, because that would end the schedule. */
     private void check() {
         try {
             isFull = quotaBytes > 0 && store().diskBytes() > quotaBytes;

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The one way to start work whose future nobody waits for. A future keeps the exception of its callback, so a bug in an
  * ignored one would leave no trace.
  *
- * <p>Failures that are part of normal operation, such as a rejected call, a closed connection or a shutdown, are logged
- * at the level DEBUG. An error or any other unchecked exception of the JDK indicates a bug and is logged as a warning.
+ * <p>An exception of a callback or a periodic task is logged as a warning. So is a detached future that fails with an
+ * error or an unchecked exception of the JDK, which indicates a bug. Failures that are part of normal operation, such
+ * as a rejected call, a closed connection or a shutdown, are logged at the level DEBUG.
  */
 public final class DetachedFutures {
     private static final System.Logger LOG = System.getLogger(DetachedFutures.class.getName());
@@ -71,24 +72,26 @@ public final class DetachedFutures {
         try {
             task.run();
         } catch (RuntimeException | Error thrown) {
-            log(thrown);
+            log(thrown, !isShutdown(thrown));
         }
     }
 
     private static void log(@Nullable Throwable failure) {
         if (failure != null) {
-            Level level = isBug(CompletionCause.of(failure)) ? Level.WARNING : Level.DEBUG;
-            LOG.log(level, "a background task has failed", failure);
+            Throwable cause = CompletionCause.of(failure);
+            boolean isBug = cause instanceof Error
+                    || (cause instanceof RuntimeException
+                            && cause.getClass().getName().startsWith("java.")
+                            && !(cause instanceof UncheckedIOException));
+            log(failure, isBug && !isShutdown(cause));
         }
     }
 
-    private static boolean isBug(Throwable failure) {
-        boolean isExpected = failure instanceof CancellationException
-                || failure instanceof RejectedExecutionException
-                || failure instanceof UncheckedIOException;
-        return failure instanceof Error
-                || (failure instanceof RuntimeException
-                        && failure.getClass().getName().startsWith("java.")
-                        && !isExpected);
+    private static void log(Throwable failure, boolean isUnexpected) {
+        LOG.log(isUnexpected ? Level.WARNING : Level.DEBUG, "a background task has failed", failure);
+    }
+
+    private static boolean isShutdown(Throwable failure) {
+        return failure instanceof CancellationException || failure instanceof RejectedExecutionException;
     }
 }

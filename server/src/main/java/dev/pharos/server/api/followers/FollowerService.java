@@ -142,9 +142,9 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         if (!isStopping) {
             AuthState auth = member.auth();
             if (auth.revision() != checkedAuthRevision || auth.isEnabled() != wasAuthEnabled) {
+                List.copyOf(followers).forEach(follower -> follower.checkPermissions(auth));
                 checkedAuthRevision = auth.revision();
                 wasAuthEnabled = auth.isEnabled();
-                List.copyOf(followers).forEach(follower -> follower.checkPermissions(auth));
             }
             Map<Tenant, Map<ByteString, Status>> rejections = new HashMap<>();
             writers.forEach((tenant, writer) -> rejections.put(tenant, writer.takeRejections()));

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -66,8 +65,7 @@ public final class ClusterVersionMonitor {
         repeat(timer, this::check, CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         long nanos = downgradeInterval.toNanos();
         if (nanos > 0) {
-            Future<?> unusedToo =
-                    timer.scheduleWithFixedDelay(this::checkDowngrade, nanos, nanos, TimeUnit.NANOSECONDS);
+            repeat(timer, this::checkDowngrade, nanos, nanos, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -79,7 +77,6 @@ public final class ClusterVersionMonitor {
         }
     }
 
-    /** Never throws, because that would end the schedule. */
     private void check() {
         try {
             reportChange();
@@ -145,7 +142,6 @@ public final class ClusterVersionMonitor {
         return member.status().role() == RoleName.LEADER;
     }
 
-    /** Never throws, because that would end the schedule. */
     private void checkDowngrade() {
         try {
             if (member.isLeader() && state().downgrade().isActive() && downgradeCheck.isDone()) {

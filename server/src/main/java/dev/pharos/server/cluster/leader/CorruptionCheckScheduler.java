@@ -70,7 +70,6 @@ public final class CorruptionCheckScheduler implements AutoCloseable {
         repeat(executor, () -> runIfLeader(check), nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Never throws, because that would end the schedule. */
     private void runIfLeader(Check check) {
         try {
             if (member.isLeader()) {

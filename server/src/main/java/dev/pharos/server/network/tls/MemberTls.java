@@ -168,10 +168,10 @@ public final class MemberTls implements AutoCloseable {
             TlsMaterial current = context.refresh();
             metrics.reloadFailed.with(context.name()).set(context.hasReloadFailed() ? 1 : 0);
             if (!current.equals(seen)) {
+                context.closeRevokedConnections();
                 seen = current;
                 nextWarning = Instant.MIN;
                 log.info("reloaded TLS files").with("for", context.name()).write();
-                context.closeRevokedConnections();
             }
             if (Instant.now().isAfter(nextWarning)) {
                 nextWarning = Instant.now().plus(WARNING_INTERVAL);
