@@ -91,12 +91,11 @@ class ClusterCommandTest {
                 Ended repeated = other.run("start", "--wait", "1ms");
                 assertThat(repeated.out()).contains("m1 runs already");
                 assertFailed(repeated, "m1 does not serve");
-                assertFailed(other.run("status"), "1 of its 1 members are running, but none of them knows a leader");
                 assertFailed(other.run("join", rows.get(0).clients(), "m1"), "m1 that belongs to another cluster");
             }
 
             done(shell.run("stop"));
-            done(shell.run("stop"));
+            assertThat(done(shell.run("stop", "-o", "json")).out()).contains("\"stopped\"");
             assertThat(shell.status()).extracting(Row::health).containsOnly("stopped");
             assertFailed(shell.run("status"), "cannot serve: 0 of its 3 members are running");
             assertThat(rows).noneMatch(row -> ClusterShell.runs(row.pid()));
@@ -200,6 +199,15 @@ class ClusterCommandTest {
             assertThat(ended.exitCode()).isEqualTo(1);
             assertThat(ended.err()).contains("cannot start: --name m1", "m1 ended; its log is ");
             assertThat(shell.row("m1").health()).isEqualTo("stopped");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void the_status_is_a_failure_if_the_running_members_have_no_leader() throws Exception {
+        try (ClusterShell shell = ClusterShell.with(folder, NEVER_SERVES)) {
+            assertFailed(shell.run("start", "1", "--wait", "1ms"), "m1 does not serve");
+            assertFailed(shell.run("status"), "1 of its 1 members are running, but none of them knows a leader");
         }
     }
 

@@ -45,7 +45,7 @@ import java.util.stream.Stream;
 
 /** The calls of one command to the members of a {@link ClusterFolder}, as the user root. Not thread-safe. */
 final class ClusterCalls implements AutoCloseable {
-    private static final long POLL_MILLIS = 100;
+    static final long POLL_MILLIS = 100;
 
     private final ClusterFolder folder;
     private final Duration wait;

@@ -210,7 +210,7 @@ public final class ClusterCommand implements Command {
             }
             change(command, folder, cluster, arguments);
             if (isJson) {
-                cluster.status();
+                cluster.showMembers();
             }
         }
     }

@@ -27,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -387,13 +388,13 @@ final class ClusterOperations implements AutoCloseable {
         List<LocalMember> members = folder.members();
         long running = members.stream().filter(LocalMember::isAwake).count();
         boolean hasQuorum = 2 * running > members.size();
+        long deadline = System.nanoTime() + ELECTION_TIME.toNanos();
         ClusterStatus status = ClusterStatus.of(members, calls);
-        if (hasQuorum && !status.knowsLeader()) {
-            ClusterCalls.await(
-                    ELECTION_TIME, () -> ClusterStatus.of(members, calls).knowsLeader());
+        while (hasQuorum && !status.knowsLeader() && System.nanoTime() - deadline < 0) {
+            TimeUnit.MILLISECONDS.sleep(ClusterCalls.POLL_MILLIS);
             status = ClusterStatus.of(members, calls);
         }
-        command.out().line(ByteText.ofUnicode(CommonFlags.isJsonOutput(arguments) ? status.json() : status.table()));
+        print(status);
         if (!status.knowsLeader()) {
             throw refusal("cannot serve: " + running + " of its " + members.size() + " members are running"
                     + (hasQuorum
@@ -401,6 +402,15 @@ final class ClusterOperations implements AutoCloseable {
                             : ". Use pharos cluster start.")
                     + " If most members of the cluster are lost permanently, see docs/operate/recovery.md");
         }
+    }
+
+    /** Shows the members after a change, which has succeeded even if it has stopped the cluster. */
+    void showMembers() throws IOException, InterruptedException {
+        print(ClusterStatus.of(folder.members(), calls));
+    }
+
+    private void print(ClusterStatus status) {
+        command.out().line(ByteText.ofUnicode(CommonFlags.isJsonOutput(arguments) ? status.json() : status.table()));
     }
 
     void endpoints() throws IOException {
