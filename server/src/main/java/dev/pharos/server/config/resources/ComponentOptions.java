@@ -7,7 +7,6 @@ import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
 import dev.pharos.kvstore.proposal.Proposer;
 import dev.pharos.kvstore.watch.WatchHubOptions;
-import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.server.config.CompactionOptions;
 import dev.pharos.server.config.FeatureGates.FeatureGate;
 import dev.pharos.server.config.ServerOptions;
@@ -24,9 +23,7 @@ public record ComponentOptions(ServerOptions options, MemberMemoryPlan memory, F
     /** Divides the heap and the open files of this process. */
     public static ComponentOptions of(ServerOptions options) {
         return new ComponentOptions(
-                options,
-                new MemberMemoryPlan(HeapBudget.heapBytes(), maxMessageBytes(options)),
-                FileBudget.ofThisProcess());
+                options, new MemberMemoryPlan(maxMessageBytes(options)), FileBudget.ofThisProcess());
     }
 
     public LeaseOptions leases() {

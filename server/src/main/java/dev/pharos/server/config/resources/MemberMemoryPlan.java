@@ -52,6 +52,11 @@ public final class MemberMemoryPlan {
     private final long maxMessageBytes;
     private final HeapBudget budget;
 
+    /** Divides the heap of this process. */
+    MemberMemoryPlan(int maxMessageBytes) {
+        this(HeapBudget.heapBytes(), maxMessageBytes);
+    }
+
     /**
      * Divides a heap.
      *
