@@ -88,17 +88,27 @@ final class TopicConsumer {
                 (response, failure) -> {
                     if (failure == null) {
                         process(response.value());
-                    } else if (!stopped) {
-                        detach(stop());
-                        onRefused.accept(failure);
+                    } else {
+                        fail(failure);
                     }
                 },
                 thread);
     }
 
+    private void fail(Throwable reason) {
+        if (!stopped) {
+            detach(stop());
+            onRefused.accept(reason);
+        }
+    }
+
     private void process(TopicPageReader.Page page) {
         if (page.isEnd()) {
-            watch = new MessageWatch(page.revision() + 1);
+            try {
+                watch = new MessageWatch(page.revision() + 1);
+            } catch (CallFailedException clientClosed) {
+                fail(clientClosed);
+            }
             if (stopped) {
                 detach(stop());
             }
