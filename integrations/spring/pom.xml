@@ -148,6 +148,21 @@
 
   <build>
     <plugins>
+      <!-- The class path with which packaging/site/build writes the Javadoc of all libraries. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/libraries</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Writes the metadata for completion in editors. -->
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
