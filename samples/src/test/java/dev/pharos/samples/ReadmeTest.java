@@ -16,15 +16,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the code on the front page: whole programs run, and each other code block also occurs in a sample. */
+/** Tests the front page and the quick start: the program runs, and other code blocks occur in it or in a sample. */
 final class ReadmeTest {
     private static final Pattern JAVA = Pattern.compile("(?ms)^```java\\n(.*?)^```$");
     private static final String MAIN = "void main(";
+    private static final Path QUICK_START = Path.of("../docs/start/quick-start.md");
 
     private static List<String> codeBlocks() throws IOException {
         // SpringSamplesTest compares that section with the Spring Boot samples.
-        String readme = Files.readString(Path.of("..", "README.md")).replaceFirst("(?s)## Spring Boot\n.*?\n## ", "");
-        return JAVA.matcher(readme)
+        String pages = Files.readString(Path.of("../README.md")) + Files.readString(QUICK_START);
+        return JAVA.matcher(pages.replaceFirst("(?s)## Spring Boot\n.*?\n## ", ""))
                 .results()
                 .map(codeBlock -> codeBlock.group(1))
                 .toList();
@@ -32,7 +33,7 @@ final class ReadmeTest {
 
     @Test
     void the_code_of_the_front_page_occurs_in_the_samples() throws IOException {
-        String samples = withoutSpaces(sources());
+        String samples = withoutSpaces(sources() + program());
         List<String> codeBlocks = codeBlocks().stream()
                 .filter(codeBlock -> !codeBlock.contains(MAIN))
                 .toList();
@@ -43,12 +44,8 @@ final class ReadmeTest {
 
     @Test
     @Timeout(300)
-    void the_program_on_the_front_page_runs(@TempDir Path folder) throws IOException, InterruptedException {
-        String program = codeBlocks().stream()
-                .filter(codeBlock -> codeBlock.contains("class Orders"))
-                .findFirst()
-                .orElseThrow();
-        Path source = Files.writeString(folder.resolve("Orders.java"), program);
+    void the_program_of_the_quick_start_runs(@TempDir Path folder) throws IOException, InterruptedException {
+        Path source = Files.writeString(folder.resolve("Orders.java"), program());
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"))) {
             List<String> command = TestJvm.command(source.toString());
             command.add(cluster.clientUrl());
@@ -57,6 +54,13 @@ final class ReadmeTest {
             assertThat(new String(run.getInputStream().readAllBytes(), UTF_8)).isEqualTo("two orders are open\n");
             assertThat(run.waitFor()).isZero();
         }
+    }
+
+    private static String program() throws IOException {
+        return codeBlocks().stream()
+                .filter(codeBlock -> codeBlock.contains("class Orders"))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static String sources() throws IOException {

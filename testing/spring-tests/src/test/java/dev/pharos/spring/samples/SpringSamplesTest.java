@@ -94,9 +94,9 @@ class SpringSamplesTest extends ProcessFixture {
     }
 
     @Test
-    void the_readme_shows_the_code_of_the_samples() throws IOException {
-        String readme = Files.readString(Path.of("../../README.md"));
-        String section = readme.substring(readme.indexOf("## Spring Boot")).split("\n## ", -1)[0];
+    void the_quick_start_shows_the_code_of_the_samples() throws IOException {
+        String page = Files.readString(Path.of("../../docs/start/quick-start.md"));
+        String section = page.substring(page.indexOf("## Spring Boot")).split("\n## ", -1)[0];
         String sources = Files.readString(
                         Path.of("../../samples/spring/orders/src/main/java/orders/OrdersApplication.java"))
                 + Files.readString(Path.of("../../samples/spring/orders/src/main/resources/application.yml"))
