@@ -38,8 +38,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The entry point of the Java client for an etcd or Pharos cluster. Thread-safe; create one per application and close
- * it at the end. It connects when it is first used.
+ * The entry point of the Java client for an etcd or Pharos cluster.
+ *
+ * <p>A client is thread-safe. Create one client per application, and close it when the application stops. The client
+ * connects when it is first used.
  *
  * <pre>{@code
  * try (Client client = Client.connect("http://a:2379", "http://b:2379")) {
@@ -77,8 +79,8 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Creates a client with the endpoints, TLS files and credentials of the variables that {@code etcdctl} reads.
-     * Without {@code ETCDCTL_ENDPOINTS}, it connects to port 2379 of this machine.
+     * Creates a client that takes its endpoints, TLS files and credentials from the environment variables of
+     * {@code etcdctl}. If {@code ETCDCTL_ENDPOINTS} is not set, the client connects to port 2379 of the local machine.
      *
      * @see ClientBuilder#environment
      */
@@ -91,8 +93,8 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Returns a client that sends all calls to one endpoint, which need not be among those of this client. It shares
-     * this client's options and is closed together with it, if not earlier.
+     * Returns a client that sends all calls to the given endpoint, which need not be an endpoint of this client. The
+     * returned client shares the options of this client. Closing this client also closes the returned client.
      */
     public Client forEndpoint(Endpoint endpoint) {
         return new Client(channel.forEndpoint(endpoint), namespace, timeout, dispatcher);
@@ -112,7 +114,10 @@ public final class Client implements AutoCloseable {
         return channel.endpoints();
     }
 
-    /** Returns the user name that this client logs in with. Empty if it uses a given token or only a certificate. */
+    /**
+     * Returns the user name that this client logs in with. The result is empty if the client uses an externally issued
+     * token or only a certificate.
+     */
     public Optional<String> user() {
         return channel.user();
     }
@@ -131,8 +136,8 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Starts a watch and blocks until it is established. The listener gets every change from now on, or from the start
-     * revision of the options.
+     * Starts a watch and blocks until the watch is established. The listener receives every change from now on, or from
+     * the start revision if the options specify one.
      *
      * @throws CallFailedException if no server answers within the call timeout
      */
@@ -252,9 +257,10 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Closes the client; calls in progress fail. Idempotent.
+     * Closes the client. Calls in progress fail. This method is idempotent.
      *
-     * <p>Leases are no longer renewed and expire. Leases that were closed just before get a moment to be revoked.
+     * <p>The client stops renewing its leases, so the leases expire. If a lease was closed just before, the client
+     * waits briefly for its revocation.
      */
     @Override
     public void close() {
@@ -263,7 +269,7 @@ public final class Client implements AutoCloseable {
         channel.close();
     }
 
-    /** Includes the currently known endpoints. */
+    /** Returns a description of this client that includes the currently known endpoints. */
     @Override
     public String toString() {
         return "Client" + endpoints();

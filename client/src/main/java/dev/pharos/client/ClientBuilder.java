@@ -49,9 +49,9 @@ public final class ClientBuilder {
     ClientBuilder() {}
 
     /**
-     * Adds endpoints. Each string may have several, separated by commas.
+     * Adds endpoints. Each string may contain several addresses, separated by commas.
      *
-     * @throws IllegalArgumentException if a text is not an address that {@link Endpoint#parse} accepts
+     * @throws IllegalArgumentException if {@link Endpoint#parse} rejects an address
      */
     public ClientBuilder endpoints(List<String> addresses) {
         for (String list : addresses) {
@@ -67,13 +67,16 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** Sets the TLS files for endpoints with {@code https}, and turns TLS on for those without a scheme. */
+    /** Sets the TLS options for {@code https} endpoints, and enables TLS for endpoints without a scheme. */
     public ClientBuilder tls(TlsOptions options) {
         tls = Optional.of(options);
         return this;
     }
 
-    /** Sets how the client logs in. A file that the credentials name must be readable now. */
+    /**
+     * Sets the credentials that the client logs in with. If the credentials refer to a file, the file must be readable
+     * when this method is called.
+     */
     public ClientBuilder credentials(Credentials credentials) {
         Login given = toLogin(credentials);
         List<String> unused = given.secrets().get();
@@ -105,8 +108,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Reads the endpoints, the TLS files, the credentials and the timeouts from the variables of {@code etcdctl}, as
-     * far as they are set; see {@link ConnectionFlags}.
+     * Reads the endpoints, TLS files, credentials and timeouts from the environment variables of {@code etcdctl}. A
+     * variable that is not set has no effect. See {@link ConnectionFlags} for the variables.
      *
      * @param environment usually {@code System.getenv()}
      */
@@ -128,9 +131,11 @@ public final class ClientBuilder {
     }
 
     /**
-     * Sets how often HTTP/2 pings are sent while calls or streams are open, and how long to wait for the answer before
-     * the connection is considered broken. The default is a ping every 10 seconds; zero disables pings. Only pings let
-     * a watch notice that its server disappeared without closing the connection.
+     * Sets the interval between HTTP/2 pings, and how long the client waits for the response to a ping before it
+     * considers the connection broken. Pings are sent only while calls or streams are open. The default interval is 10
+     * seconds, and zero disables pings.
+     *
+     * <p>Without pings, a watch cannot detect that its server has disappeared without closing the connection.
      */
     public ClientBuilder keepAlive(Duration time, Duration timeout) {
         if (time.isNegative() || timeout.isNegative()) {
@@ -142,8 +147,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Sets after which time the client tries to return to its preferred member after a failover. The actual time varies
-     * by up to 50 %. The default is 1 minute.
+     * Sets how long the client waits after a failover before it tries to return to its preferred member. The actual
+     * time varies by up to 50%. The default is 1 minute.
      */
     public ClientBuilder failbackInterval(Duration interval) {
         failbackInterval = requirePositive(interval, "failbackInterval");
@@ -151,38 +156,42 @@ public final class ClientBuilder {
     }
 
     /**
-     * Updates the endpoints from the cluster's member list at this interval. The configured endpoints remain as a
-     * fallback. Off by default. Use it if members change while the application runs, or if all members share one DNS
-     * name.
+     * Makes the client update its endpoints from the cluster's member list at the given interval. The configured
+     * endpoints remain as a fallback. By default, the endpoints are not updated.
+     *
+     * <p>Use this option if members change while the application runs, or if all members share one DNS name.
      */
     public ClientBuilder autoSyncInterval(Duration interval) {
         autoSyncInterval = Optional.of(requirePositive(interval, "autoSyncInterval"));
         return this;
     }
 
-    /** Sets the size of the largest request. The default is 2 MiB; servers have their own limit. */
+    /** Sets the maximum size of a request. The default is 2 MiB. Servers enforce their own limit. */
     public ClientBuilder maxRequestBytes(int bytes) {
         messageLimits = new MessageLimits(bytes, messageLimits.maxReceiveBytes());
         return this;
     }
 
-    /** Sets the size of the largest response. By default there is no limit. */
+    /** Sets the maximum size of a response. By default, there is no limit. */
     public ClientBuilder maxResponseBytes(int bytes) {
         messageLimits = new MessageLimits(messageLimits.maxSendBytes(), bytes);
         return this;
     }
 
     /**
-     * Sets whether the client uses what Pharos has in addition to etcd's API: short calls share one long-lived stream,
-     * and the server waits for locks, confirms watches and acknowledges drains. That is cheaper, and on by default.
-     * Turn it off behind a gRPC proxy that limits the duration of streams. With etcd, the setting has no effect.
+     * Sets whether the client uses Pharos's extensions of the etcd API. With the extensions, short calls share one
+     * long-lived stream, and the server waits for locks, selects queue items, confirms watches and acknowledges drains
+     * on behalf of the client.
+     *
+     * <p>The extensions reduce overhead and are enabled by default. Disable them behind a gRPC proxy that limits the
+     * duration of streams. With etcd, this setting has no effect.
      */
     public ClientBuilder multiplexing(boolean isEnabled) {
         isMultiplexing = isEnabled;
         return this;
     }
 
-    /** Adds this prefix to all keys that are sent, and removes it from all keys that are received. */
+    /** Sets a prefix that the client adds to all keys that it sends, and removes from all keys that it receives. */
     public ClientBuilder namespace(String prefix) {
         namespace = new Namespace(Bytes.fromUtf8(prefix));
         return this;
@@ -220,10 +229,10 @@ public final class ClientBuilder {
     }
 
     /**
-     * Creates the client. It doesn't connect yet.
+     * Creates the client without connecting yet.
      *
-     * @throws IllegalArgumentException if no endpoint is given, if a TLS file can't be used, or if TLS options are set
-     *     but no endpoint uses TLS
+     * @throws IllegalArgumentException if no endpoint is given, if a TLS file cannot be used, if TLS options are set
+     *     but no endpoint uses TLS, or if TLS options and credentials are set but an endpoint uses {@code http://}
      */
     public Client build() {
         if (tls.isPresent()

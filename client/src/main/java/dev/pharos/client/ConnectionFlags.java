@@ -16,22 +16,25 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The flags with which all programs of Pharos connect to a cluster, and which your own program can offer, too. Each has
- * a variable, as in {@code etcdctl}: {@code --password-file} is {@code ETCDCTL_PASSWORD_FILE}.
+ * The command-line flags with which all Pharos tools connect to a cluster. Your application can offer the same flags.
+ * As in {@code etcdctl}, each flag has an environment variable. For example, the variable of {@code --password-file} is
+ * {@code ETCDCTL_PASSWORD_FILE}.
  *
- * <p>A flag beats its own variable, and those that would contradict it: with {@code --user}, a token in the environment
- * is ignored. The two flags that begin with {@code insecure} have no variable, because one that was set for a shell
- * would weaken every program there.
+ * <p>A flag takes precedence over its own variable, and over variables that would contradict the flag. For example, if
+ * {@code --user} is given, a token in the environment is ignored.
+ *
+ * <p>The two flags that begin with {@code insecure} have no variable, because such a variable would weaken the security
+ * of every process started from the same shell.
  */
 public final class ConnectionFlags {
     /**
-     * A flag, without its dashes.
+     * The definition of a flag. The name does not include the leading dashes.
      *
-     * @param label stands for the value in help pages; empty for a switch
+     * @param label the placeholder for the value in help pages, or an empty string if the flag takes no value
      */
     public record Definition(String name, String label, String description) {}
 
-    /** The flags that say where the members are. */
+    /** The flags that specify the addresses of the members. */
     public static final List<Definition> LOCATION = List.of(
             new Definition(
                     "endpoints", "URLS", "members of the cluster, separated by commas; by default 127.0.0.1:2379"),
@@ -73,7 +76,7 @@ public final class ConnectionFlags {
     }
 
     /**
-     * Combines flags and variables. An empty value counts as none.
+     * Combines command-line flags with environment variables. An empty value is treated as not set.
      *
      * @param flags the values of the flags that were given, by name
      * @param environment usually {@code System.getenv()}
@@ -97,7 +100,10 @@ public final class ConnectionFlags {
         return new ConnectionFlags(values);
     }
 
-    /** Returns whether the variable of a flag must be ignored because of other flags that were given. */
+    /**
+     * Returns whether the environment variable of the named flag must be ignored because it contradicts the given
+     * flags.
+     */
     public static boolean contradicts(String name, Map<String, String> flags) {
         Predicate<String> isGiven = flag -> !flags.getOrDefault(flag, "").isEmpty();
         return switch (name) {
@@ -110,14 +116,14 @@ public final class ConnectionFlags {
         };
     }
 
-    /** Returns these flags with another value for one of them. */
+    /** Returns a copy of these flags in which the named flag has the given value. */
     public ConnectionFlags with(String name, String value) {
         Map<String, String> changed = new HashMap<>(values);
         changed.put(name, value);
         return new ConnectionFlags(changed);
     }
 
-    /** Returns the value of a flag, or of its variable. */
+    /** Returns the value of the named flag, or the value of its environment variable if the flag was not given. */
     public Optional<String> value(String name) {
         return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
     }
@@ -133,9 +139,10 @@ public final class ConnectionFlags {
     }
 
     /**
-     * Returns a builder with all that the flags say. It looks up the SRV records, if they are asked for.
+     * Returns a client builder that is configured with these flags. If the flags request SRV discovery, this method
+     * looks up the SRV records.
      *
-     * @throws IllegalArgumentException if a flag is invalid, or if DNS has no members
+     * @throws IllegalArgumentException if a flag is invalid, or if the DNS lookup finds no members
      */
     public ClientBuilder builder() {
         return configure(
@@ -151,7 +158,10 @@ public final class ConnectionFlags {
         return builder;
     }
 
-    /** Returns the value of a flag for a time, which is positive. */
+    /**
+     * Returns the value of the named flag as a duration. The result is empty if the flag is not set, or if the duration
+     * is zero or negative.
+     */
     public Optional<Duration> duration(String name) {
         try {
             return value(name).map(GoDuration::parse).filter(time -> !time.isNegative() && !time.isZero());
@@ -165,9 +175,9 @@ public final class ConnectionFlags {
     public record Member(String url, int priority, int weight) {}
 
     /**
-     * Returns the members. Those from DNS that have TLS come first.
+     * Returns the members of the cluster. If the members are looked up in DNS, members with TLS come first.
      *
-     * @throws IllegalArgumentException if DNS has none
+     * @throws IllegalArgumentException if the DNS lookup finds no members
      */
     public List<Member> members() {
         return value("discovery-srv")
@@ -200,7 +210,7 @@ public final class ConnectionFlags {
         return found;
     }
 
-    /** Returns the TLS options; empty if no flag asks for TLS. */
+    /** Returns the TLS options, or an empty result if no TLS flag is set. */
     public Optional<TlsOptions> tls() {
         TlsOptions tls = new TlsOptions(
                 file("cacert"),
@@ -211,7 +221,7 @@ public final class ConnectionFlags {
         return Optional.of(tls).filter(given -> !given.equals(TlsOptions.defaults()));
     }
 
-    /** Returns whether a user is to log in, but nothing names its password. A program can then ask for it. */
+    /** Returns whether a user is specified without a password. An application can then prompt for the password. */
     public boolean lacksPassword() {
         return value("user").filter(user -> !user.contains(":")).isPresent()
                 && CREDENTIALS.stream()

@@ -13,12 +13,12 @@ import dev.pharos.client.rpc.MaintenanceRpc;
 import dev.pharos.wire.Internal;
 
 /**
- * The low-level client for etcd's gRPC API. Its methods take and return protobuf messages; it is meant for
- * administration and for tools that show or forward the servers' responses.
+ * The low-level client for etcd's gRPC API, whose methods take and return protobuf messages. It is intended for
+ * administration, and for tools that display or forward the servers' responses.
  *
- * <p><b>Experimental:</b> the messages are generated, and change with the versions of etcd and of protobuf.
+ * <p><b>Experimental:</b> the message classes are generated, and change with the versions of etcd and protobuf.
  *
- * <p>Thread-safe. Futures complete on the network thread, so dependent stages must not block.
+ * <p>This class is thread-safe. Futures complete on the network thread, so dependent stages must not block.
  */
 public final class RpcClient {
     private final ClusterChannel channel;

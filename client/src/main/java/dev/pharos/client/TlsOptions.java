@@ -40,21 +40,21 @@ public record TlsOptions(
         }
     }
 
-    /** Trusts the CAs in this PEM file instead of those of the JVM. */
+    /** Returns a copy of these options that trusts the CAs in the given PEM file instead of the CAs of the JVM. */
     public TlsOptions withCaCertificates(Path file) {
         return new TlsOptions(Optional.of(file), certificate, key, verification, serverName);
     }
 
-    /** Presents this client certificate. */
+    /** Returns a copy of these options that presents the given client certificate. */
     public TlsOptions withCertificate(Path certificateFile, Path keyFile) {
         return new TlsOptions(
                 caCertificates, Optional.of(certificateFile), Optional.of(keyFile), verification, serverName);
     }
 
     /**
-     * Checks that the files can be used, as building a client does.
+     * Checks that the TLS files can be used. Building a client performs the same check.
      *
-     * @throws IllegalArgumentException if they can't
+     * @throws IllegalArgumentException if a file cannot be used
      */
     public void validate() {
         toClientTls().loadForGrpc();

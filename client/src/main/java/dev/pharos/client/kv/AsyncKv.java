@@ -16,8 +16,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asynchronous access to keys. Futures complete on callback threads, can be cancelled, and can only fail with a
- * {@link CallFailedException}. Thread-safe.
+ * Provides asynchronous access to keys. This class is thread-safe.
+ *
+ * <p>The returned futures complete on callback threads and can be cancelled. A future can only fail with a
+ * {@link CallFailedException}.
  */
 public final class AsyncKv {
     private final KvRpc rpc;
@@ -36,7 +38,7 @@ public final class AsyncKv {
         this.dispatcher = dispatcher;
     }
 
-    /** Returns the same API with another timeout for each call. */
+    /** Returns a view of this API that uses the given timeout for each call. */
     public AsyncKv withTimeout(Duration newTimeout) {
         return new AsyncKv(rpc, namespace, newTimeout, dispatcher);
     }
@@ -90,7 +92,10 @@ public final class AsyncKv {
         return dispatcher.dispatch(send(request));
     }
 
-    /** Deletes the history before this revision. The state at the revision remains readable. */
+    /**
+     * Compacts the store by deleting the history before the given revision. The state at that revision remains
+     * readable.
+     */
     public CompletableFuture<Void> compact(long revision) {
         return dispatcher.dispatch(sendCompaction(revision));
     }

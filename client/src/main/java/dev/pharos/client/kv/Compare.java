@@ -7,13 +7,13 @@ import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 
 /**
- * A condition of a {@link Txn}. For a missing key, the version, revisions and lease are 0, and a comparison of its
- * value is always false.
+ * A condition of a {@link Txn}. If the key does not exist, its version, revisions and lease are treated as 0, and any
+ * comparison of its value is false.
  *
  * @param condition the protobuf message
  */
 public record Compare(dev.pharos.wire.proto.etcdserverpb.Compare condition) {
-    /** Compares the key's property (left) with the given value (right). */
+    /** A comparison operator. The key's property is the left operand, and the given value is the right operand. */
     public enum Operator {
         EQUAL(CompareResult.EQUAL),
         NOT_EQUAL(CompareResult.NOT_EQUAL),
@@ -43,7 +43,7 @@ public record Compare(dev.pharos.wire.proto.etcdserverpb.Compare condition) {
         return createRevision(key, Operator.EQUAL, 0);
     }
 
-    /** True if the key has not been written or deleted since it was read. */
+    /** Returns a condition that holds if the key has not been written or deleted since {@code seen} was read. */
     public static Compare unchanged(KeyValue seen) {
         return modRevision(seen.key(), Operator.EQUAL, seen.modRevision());
     }
@@ -105,7 +105,10 @@ public record Compare(dev.pharos.wire.proto.etcdserverpb.Compare condition) {
                 .setTarget(target);
     }
 
-    /** Applies the comparison to every key in the range. If the range is empty, it behaves as for a missing key. */
+    /**
+     * Returns a condition that applies this comparison to every key in the range. If the range contains no keys, the
+     * condition is evaluated as for a missing key.
+     */
     public Compare forAll(KeyRange keys) {
         return new Compare(condition.toBuilder()
                 .setKey(keys.key().toByteString())

@@ -21,7 +21,7 @@ public final class Delete extends Operation {
         return range(KeyRange.single(requireNonEmpty(key)));
     }
 
-    /** Deletes all keys with this prefix. */
+    /** Creates a request that deletes all keys with the given prefix. */
     public static Delete prefix(String prefix) {
         return prefix(Bytes.fromUtf8(prefix));
     }
@@ -36,7 +36,7 @@ public final class Delete extends Operation {
                 .setRangeEnd(keys.rangeEnd().toByteString()));
     }
 
-    /** Returns the deleted keys with their values. */
+    /** Returns a copy of this request whose result includes the deleted keys and their values. */
     public Delete withPrevious() {
         return new Delete(request.toBuilder().setPrevKv(true));
     }

@@ -23,7 +23,7 @@ public final class Get extends Operation {
         return range(KeyRange.single(requireNonEmpty(key)));
     }
 
-    /** Reads all keys with this prefix. */
+    /** Creates a request that reads all keys with the given prefix. */
     public static Get prefix(String prefix) {
         return prefix(Bytes.fromUtf8(prefix));
     }
@@ -38,12 +38,12 @@ public final class Get extends Operation {
                 .setRangeEnd(keys.rangeEnd().toByteString()));
     }
 
-    /** Reads the state at an earlier revision, which must not have been compacted. */
+    /** Returns a copy of this request that reads at an earlier revision. The revision must not have been compacted. */
     public Get atRevision(long revision) {
         return new Get(request.toBuilder().setRevision(requireNonNegative(revision)));
     }
 
-    /** Returns at most this many keys; 0 for no limit. */
+    /** Returns a copy of this request that reads at most the given number of keys. Zero means no limit. */
     public Get limit(long keys) {
         return new Get(request.toBuilder().setLimit(requireNonNegative(keys)));
     }
@@ -56,29 +56,38 @@ public final class Get extends Operation {
         return new Get(request.toBuilder().setSortOrder(SortOrder.DESCEND).setSortTarget(field.target));
     }
 
-    /** Returns keys without their values. */
+    /** Returns a copy of this request that reads the keys without their values. */
     public Get keysOnly() {
         return new Get(request.toBuilder().setKeysOnly(true));
     }
 
-    /** Returns only the number of keys. */
+    /** Returns a copy of this request that only counts the keys. */
     public Get countOnly() {
         return new Get(request.toBuilder().setCountOnly(true));
     }
 
-    /** Allows the member to answer from its local state, which is faster but may be stale (a serializable read). */
+    /**
+     * Returns a copy of this request that performs a serializable read. The member answers from its local state, which
+     * is faster but may be stale.
+     */
     public Get serializable() {
         return new Get(request.toBuilder().setSerializable(true));
     }
 
-    /** Returns only keys that were created between these revisions (inclusive); 0 means no bound. */
+    /**
+     * Returns a copy of this request that reads only keys that were created between the given revisions, inclusive.
+     * Zero means no bound.
+     */
     public Get createdBetween(long first, long last) {
         return new Get(request.toBuilder()
                 .setMinCreateRevision(requireNonNegative(first))
                 .setMaxCreateRevision(requireNonNegative(last)));
     }
 
-    /** Returns only keys that were last modified between these revisions (inclusive); 0 means no bound. */
+    /**
+     * Returns a copy of this request that reads only keys that were last modified between the given revisions,
+     * inclusive. Zero means no bound.
+     */
     public Get modifiedBetween(long first, long last) {
         return new Get(request.toBuilder()
                 .setMinModRevision(requireNonNegative(first))

@@ -12,8 +12,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Blocking access to keys. Reads are linearizable by default. A call that fails or takes longer than its timeout throws
- * a {@link CallFailedException}, whose outcome says whether a write may have been applied. Thread-safe.
+ * Provides blocking access to keys. Reads are linearizable by default. This class is thread-safe.
+ *
+ * <p>A call that fails or times out throws a {@link CallFailedException}. The outcome of the exception indicates
+ * whether a write may have been applied.
  */
 public final class Kv {
     private final AsyncKv async;
@@ -29,7 +31,7 @@ public final class Kv {
         return async;
     }
 
-    /** Returns the same API with another timeout for each call. */
+    /** Returns a view of this API that uses the given timeout for each call. */
     public Kv withTimeout(Duration timeout) {
         return new Kv(async.withTimeout(timeout));
     }
@@ -47,8 +49,8 @@ public final class Kv {
     }
 
     /**
-     * Reads a range of any size at one revision, sorted by key. Pages are fetched while the stream is consumed, so that
-     * only one is in memory.
+     * Reads a range of any size at one revision, sorted by key. Pages are fetched while the stream is consumed, so only
+     * one page is in memory at a time.
      *
      * <pre>{@code
      * try (Stream<KeyValue> pairs = kv.scan(Get.prefix("users/"))) {
@@ -56,9 +58,9 @@ public final class Kv {
      * }
      * }</pre>
      *
-     * <p>The stream throws a {@link CallFailedException} if a page can't be read, with {@link EtcdError#COMPACTED} if
-     * the revision has been compacted in the meantime. To continue with a watch, use {@link AsyncKv#scan}, which
-     * returns the revision.
+     * <p>The stream throws a {@link CallFailedException} if a page cannot be read. If the revision is compacted during
+     * the scan, the error is {@link EtcdError#COMPACTED}. To continue with a watch after the scan, use
+     * {@link AsyncKv#scan}, which provides the revision of the scan.
      *
      * @throws IllegalArgumentException if the request has an order other than ascending keys, or asks only for a count
      */
@@ -97,7 +99,10 @@ public final class Kv {
         return Futures.await(() -> async.send(request));
     }
 
-    /** Deletes the history before this revision. The state at the revision remains readable. */
+    /**
+     * Compacts the store by deleting the history before the given revision. The state at that revision remains
+     * readable.
+     */
     public void compact(long revision) {
         Futures.await(() -> async.sendCompaction(revision));
     }

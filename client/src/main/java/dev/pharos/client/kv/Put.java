@@ -4,7 +4,7 @@ import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.value.Bytes;
 
-/** A request to write a key. By default it removes the key's lease. */
+/** A request to write a key. By default, the write detaches the key from its current lease. */
 public final class Put extends Operation {
     private final PutRequest request;
 
@@ -26,17 +26,20 @@ public final class Put extends Operation {
                 .setValue(value.toByteString()));
     }
 
-    /** Binds the key to a lease; the key is deleted when the lease expires or is revoked. */
+    /**
+     * Returns a copy of this request that binds the key to a lease. The key is deleted when the lease expires or is
+     * revoked.
+     */
     public Put withLease(long lease) {
         return new Put(request.toBuilder().setLease(lease));
     }
 
-    /** Keeps the key's current lease. The key must exist. */
+    /** Returns a copy of this request that keeps the key's current lease. The key must exist. */
     public Put keepLease() {
         return new Put(request.toBuilder().setLease(0).setIgnoreLease(true));
     }
 
-    /** Returns the previous value. */
+    /** Returns a copy of this request whose result includes the previous value. */
     public Put withPrevious() {
         return new Put(request.toBuilder().setPrevKv(true));
     }

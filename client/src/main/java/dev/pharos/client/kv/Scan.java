@@ -25,14 +25,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a range of any size page by page, sorted by key. All pages show the state at the same revision. Only one page
- * is in memory: about 1 MiB, and at most 4 MiB or one key.
+ * Reads a range of any size page by page, sorted by key. All pages are read at the same revision, and only one page is
+ * in memory at a time. A page holds about 1 MiB, and exceeds 4 MiB only if it consists of a single key.
  *
  * <pre>
  *   first page --more keys--&gt; RangeStream --not supported, or broken--&gt; one unary call for each page
  * </pre>
  *
- * Not thread-safe, except for {@link #close}.
+ * <p>This class is not thread-safe, except for {@link #close}.
  */
 public final class Scan implements AutoCloseable {
     /**
@@ -80,8 +80,10 @@ public final class Scan implements AutoCloseable {
     }
 
     /**
-     * Returns the next page with at least one key, or an empty list at the end. After a failure you can call it again,
-     * except after {@link EtcdError#COMPACTED}. Cancelling the future closes the scan.
+     * Reads the next page. A page contains at least one key, and an empty list marks the end of the scan.
+     *
+     * <p>After a failure, you can call this method again, unless the error was {@link EtcdError#COMPACTED}. Cancelling
+     * the future closes the scan.
      *
      * @throws IllegalStateException if the previous page is still being read, or if the scan is closed
      */
@@ -89,7 +91,7 @@ public final class Scan implements AutoCloseable {
         return dispatcher.dispatch(fetch());
     }
 
-    /** Returns the revision of all pages. Known after the first page. */
+    /** Returns the revision at which all pages are read. The revision is known once the first page has been read. */
     public long revision() {
         return remaining.getRevision();
     }
@@ -186,7 +188,10 @@ public final class Scan implements AutoCloseable {
         }
     }
 
-    /** Cancels a page that is being read. Only needed if the scan isn't read to its end. Idempotent. */
+    /**
+     * Closes the scan and cancels any read in progress. A scan that was read to its end need not be closed. This method
+     * is idempotent.
+     */
     @Override
     public void close() {
         isClosed = true;

@@ -6,13 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A transaction: if all conditions hold, one list of operations is executed atomically, otherwise another one.
+ * An atomic transaction. If all conditions hold, the server executes the {@code then} branch. Otherwise, the server
+ * executes the {@code otherwise} branch.
  *
  * <pre>{@code
  * Txn.when(Compare.absent("owner")).then(Put.of("owner", "me")).otherwise(Get.key("owner"))
  * }</pre>
  *
- * A branch must not write a key twice. Transactions can be nested.
+ * <p>A branch must not write a key twice. Transactions can be nested.
  */
 public final class Txn extends Operation {
     private static final Txn EMPTY = new Txn(TxnRequest.newBuilder());
@@ -23,7 +24,10 @@ public final class Txn extends Operation {
         this.request = request.build();
     }
 
-    /** Starts a transaction with these conditions. Without any, the operations of {@link #then} are always executed. */
+    /**
+     * Creates a transaction with the given conditions. If there are no conditions, the operations of {@link #then} are
+     * always executed.
+     */
     public static Txn when(Compare... conditions) {
         return EMPTY.and(conditions);
     }
@@ -33,7 +37,7 @@ public final class Txn extends Operation {
         return EMPTY.then(operations);
     }
 
-    /** Adds conditions. */
+    /** Returns a copy of this transaction with additional conditions. */
     public Txn and(Compare... conditions) {
         TxnRequest.Builder extended = request.toBuilder();
         for (Compare condition : conditions) {
@@ -42,12 +46,12 @@ public final class Txn extends Operation {
         return new Txn(extended);
     }
 
-    /** Adds operations for the case that all conditions hold. */
+    /** Returns a copy of this transaction with additional operations that are executed if all conditions hold. */
     public Txn then(Operation... operations) {
         return new Txn(request.toBuilder().addAllSuccess(toRequestOps(operations)));
     }
 
-    /** Adds operations for the case that a condition doesn't hold. */
+    /** Returns a copy of this transaction with additional operations that are executed if any condition is false. */
     public Txn otherwise(Operation... operations) {
         return new Txn(request.toBuilder().addAllFailure(toRequestOps(operations)));
     }

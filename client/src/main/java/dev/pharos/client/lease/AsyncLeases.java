@@ -25,9 +25,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Asynchronous access to leases. Futures complete on callback threads, can be cancelled, and can only fail with a
- * {@link CallFailedException}. If a grant is cancelled, the lease is revoked should it be granted nevertheless.
- * Thread-safe.
+ * Provides asynchronous access to leases. This class is thread-safe.
+ *
+ * <p>The returned futures complete on callback threads and can be cancelled. A future can only fail with a
+ * {@link CallFailedException}. If you cancel a grant and the server grants the lease anyway, the client revokes the
+ * lease.
  */
 public final class AsyncLeases {
     private final LeaseRpc rpc;
@@ -46,7 +48,7 @@ public final class AsyncLeases {
         this.dispatcher = dispatcher;
     }
 
-    /** Returns the same API with another timeout for each call. */
+    /** Returns a view of this API that uses the given timeout for each call. */
     public AsyncLeases withTimeout(Duration newTimeout) {
         return new AsyncLeases(rpc, namespace, newTimeout, dispatcher);
     }
@@ -54,7 +56,8 @@ public final class AsyncLeases {
     /**
      * Grants a lease and renews it until it is closed or lost.
      *
-     * @param ttl how long the lease lives without renewal, in whole seconds, at least one; servers may grant more
+     * @param ttl how long the lease lives without renewal. The TTL must be a whole number of seconds, and at least one
+     *     second. The server may grant a longer TTL.
      */
     public CompletableFuture<KeepAliveLease> keepAlive(Duration ttl) {
         long requestedAt = renewalService.now();
@@ -64,8 +67,8 @@ public final class AsyncLeases {
     }
 
     /**
-     * Renews an existing lease until it is closed or lost. Closing it revokes the lease; to hand it to another client,
-     * call {@link KeepAliveLease#stopRenewal}.
+     * Renews an existing lease until it is closed or lost. Closing the returned object revokes the lease. To hand the
+     * lease over to another client instead, call {@link KeepAliveLease#stopRenewal}.
      */
     public CompletableFuture<KeepAliveLease> keepAlive(long lease) {
         return handOver(startRenewal(requireValidId(lease)), KeepAliveLease::stopRenewal);
@@ -90,7 +93,7 @@ public final class AsyncLeases {
                 renewalResult -> Duration.ofNanos(requireAlive(renewalResult).ttlNanos()));
     }
 
-    /** Returns what the servers know about a lease; empty if it doesn't exist. */
+    /** Returns the state of a lease as the servers know it, or an empty result if the lease does not exist. */
     public CompletableFuture<Optional<LeaseInfo>> find(long lease) {
         LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder()
                 .setID(requireValidId(lease))

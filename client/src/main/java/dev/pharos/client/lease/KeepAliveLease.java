@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
  * A lease that the client renews until it is closed or lost.
  *
  * <p><b>Guarantee.</b> {@link #state} and {@link #remaining} check the clock on each call. They never report a lease as
- * alive when the servers may have expired it, even right after a pause of this process.
+ * alive when the servers may have expired it, even immediately after a pause of this process.
  *
- * <p><b>Limit.</b> The answer is true only at that moment. The lease can expire while you act on it, and the clock
- * stops while the machine is suspended. Protect writes with a transaction that compares a key bound to the lease.
+ * <p><b>Limit.</b> The result is valid only at the moment of the call. The lease can expire while you act on the
+ * result, and the clock stops while the machine is suspended. To protect a write, use a transaction that compares a key
+ * bound to the lease.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class KeepAliveLease implements AutoCloseable {
     private final long id;
@@ -69,8 +70,8 @@ public final class KeepAliveLease implements AutoCloseable {
     }
 
     /**
-     * Returns how long the lease is certainly valid: the TTL, counted from when the last successful renewal was sent,
-     * minus a margin for clock drift. Zero once it is lost or closed.
+     * Returns how long the lease is guaranteed to remain valid. The validity is the TTL, counted from when the last
+     * successful renewal was sent, minus a margin for clock drift. The result is zero once the lease is lost or closed.
      */
     public Duration remaining() {
         long now = renewalService.now();
@@ -128,10 +129,11 @@ public final class KeepAliveLease implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes on a callback thread when the lease is lost. It is cancelled if the lease or the
-     * client is closed, or the renewal stopped, before that.
+     * Returns a future that completes on a callback thread when the lease is lost. The future is cancelled if the lease
+     * is closed, the client is closed or the renewal is stopped before the lease is lost.
      *
-     * <p>Each call creates a future that lives as long as the lease. For shorter use, call {@link #addListener}.
+     * <p>Each call creates a future that is retained as long as the lease lives. To observe the lease for a shorter
+     * time, use {@link #addListener}.
      */
     public CompletableFuture<LeaseLossReason> lost() {
         CompletableFuture<LeaseLossReason> result = new CompletableFuture<>();
@@ -149,8 +151,9 @@ public final class KeepAliveLease implements AutoCloseable {
     }
 
     /**
-     * Calls the listener with the current state and with each later one, one call at a time on callback threads. A slow
-     * listener gets only the latest state. Ends when the lease is closed or its renewal is stopped.
+     * Adds a listener that receives the current state and every later state. The listener is called on callback
+     * threads, one call at a time. A slow listener receives only the latest state. Notifications stop when the lease is
+     * closed or its renewal is stopped.
      */
     public Subscription addListener(Consumer<LeaseState> listener) {
         StateNotifier notifier = new StateNotifier(listener);
@@ -171,7 +174,10 @@ public final class KeepAliveLease implements AutoCloseable {
         renewalService.refresh(this);
     }
 
-    /** Stops renewing the lease and leaves it to expire, or to another client. Closing it then has no effect. */
+    /**
+     * Stops renewing the lease without revoking it. The lease expires unless another client renews it. After this call,
+     * {@link #close} has no effect.
+     */
     public void stopRenewal() {
         release();
     }

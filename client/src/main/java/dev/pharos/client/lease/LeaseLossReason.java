@@ -8,7 +8,10 @@ public enum LeaseLossReason {
     NOT_RENEWED_IN_TIME("no server renewed it in time"),
     /** The servers reject renewals because the user lacks permission for a key that is bound to the lease. */
     RENEWAL_REJECTED("the servers reject its renewal: the user lacks permission for a key that is bound to it"),
-    /** A write got no response, and the client could not make sure that it has no effect later. The log says why. */
+    /**
+     * The client abandoned the lease, because a write received no response and the client could not ensure that the
+     * write will not be applied later. The log contains the reason.
+     */
     ABANDONED("the client gave it up, because a write got no response and its fence key could not be written");
 
     private final String description;
@@ -17,7 +20,7 @@ public enum LeaseLossReason {
         this.description = description;
     }
 
-    /** Returns a text for messages. */
+    /** Returns a description of the reason, for use in messages. */
     public String description() {
         return description;
     }

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The gRPC methods of etcd's Lease service. A grant may be retried; a lease that an earlier attempt granted then
- * expires by itself.
+ * The gRPC methods of etcd's Lease service. The client may retry a grant. If an earlier attempt has already granted a
+ * lease, that lease expires by itself.
  */
 public final class LeaseRpc {
     private final ClusterChannel channel;

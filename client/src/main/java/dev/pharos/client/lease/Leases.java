@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Blocking access to leases. Keys that are bound to a lease are deleted when it ends. A call that fails or takes longer
- * than its timeout throws a {@link CallFailedException}. Thread-safe.
+ * Provides blocking access to leases. When a lease expires or is revoked, the keys that are bound to it are deleted.
+ *
+ * <p>A call that fails or times out throws a {@link CallFailedException}. This class is thread-safe.
  */
 public final class Leases {
     private final AsyncLeases async;
@@ -30,7 +31,7 @@ public final class Leases {
         return async;
     }
 
-    /** Returns the same API with another timeout for each call. */
+    /** Returns a view of this API that uses the given timeout for each call. */
     public Leases withTimeout(Duration timeout) {
         return new Leases(async.withTimeout(timeout));
     }
@@ -38,7 +39,8 @@ public final class Leases {
     /**
      * Grants a lease and renews it until it is closed or lost.
      *
-     * @param ttl how long the lease lives without renewal, in whole seconds, at least one; servers may grant more
+     * @param ttl how long the lease lives without renewal. The TTL must be a whole number of seconds, and at least one
+     *     second. The server may grant a longer TTL.
      */
     public KeepAliveLease keepAlive(Duration ttl) {
         return Futures.await(direct.keepAlive(ttl));
@@ -50,8 +52,8 @@ public final class Leases {
     }
 
     /**
-     * Renews an existing lease until it is closed or lost. Closing it revokes the lease; to hand it to another client,
-     * call {@link KeepAliveLease#stopRenewal}.
+     * Renews an existing lease until it is closed or lost. Closing the returned object revokes the lease. To hand the
+     * lease over to another client instead, call {@link KeepAliveLease#stopRenewal}.
      */
     public KeepAliveLease keepAlive(long lease) {
         return Futures.await(direct.keepAlive(lease));
@@ -70,13 +72,13 @@ public final class Leases {
     /**
      * Renews a lease once and returns its new remaining time.
      *
-     * @throws CallFailedException also if the lease doesn't exist
+     * @throws CallFailedException if the lease does not exist, or if the call fails for another reason
      */
     public Duration renew(long lease) {
         return Futures.await(direct.renew(lease));
     }
 
-    /** Returns what the servers know about a lease; empty if it doesn't exist. */
+    /** Returns the state of a lease as the servers know it, or an empty result if the lease does not exist. */
     public Optional<LeaseInfo> find(long lease) {
         return Futures.await(direct.find(lease));
     }

@@ -10,11 +10,11 @@ public enum ClientMeter {
     STREAMS("streams", MeterType.GAUGE),
     /** Open watches. */
     WATCHERS("watchers", MeterType.GAUGE),
-    /** Leases that are renewed. */
+    /** Leases that the client keeps alive. */
     LEASES("leases", MeterType.GAUGE),
     /** Successful renewals. */
     RENEWALS("leases.renewals", MeterType.COUNTER),
-    /** Renewed leases that were lost. */
+    /** Leases that were lost while the client was keeping them alive. */
     LEASE_LOSSES("leases.losses", MeterType.COUNTER);
 
     /** The type of a meter. */

@@ -1,8 +1,8 @@
 package dev.pharos.client.metrics;
 
 /**
- * Receives the client's metrics. Implementations are called on any thread, including the network thread: they must
- * return quickly and not throw.
+ * Receives the client's metrics. The methods can be called on any thread, including the network thread, so they must
+ * return quickly and must not throw exceptions.
  */
 public interface ClientMetrics {
     ClientMetrics NONE = new ClientMetrics() {

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown if a call failed. It has certainly not been applied, unless this is a {@link CallOutcomeUnknownException}. */
+/** Thrown if a call failed. The call was not applied, unless the exception is a {@link CallOutcomeUnknownException}. */
 public sealed class CallFailedException extends RuntimeException permits CallOutcomeUnknownException {
     private static final long serialVersionUID = 1;
     private static final String CLOSED = "the client is closed";
@@ -42,7 +42,7 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
         return of(status, outcome, "");
     }
 
-    /** Creates the exception of a call that the server has refused with an explanation, which may be empty. */
+    /** Creates the exception for a call that the server rejected with an explanation. The explanation may be empty. */
     public static CallFailedException of(Status status, Outcome outcome, String explanation) {
         String text = status.getDescription() == null ? "" : status.getDescription();
         String message = ErrorHints.message(status.getCode(), text, explanation);
@@ -76,7 +76,7 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
         return of(Status.CANCELLED.withDescription(CLOSED), outcome);
     }
 
-    /** Creates the exception of a watch that does not collect the events of a revision, because of their size. */
+    /** Creates the exception for a watch that cannot buffer the events of a revision because they are too large. */
     public static CallFailedException revisionTooLarge(long revision) {
         return of(Status.RESOURCE_EXHAUSTED.withDescription(REVISION_TOO_LARGE), Outcome.NOT_APPLIED)
                 .withContext("cannot watch revision " + revision);
@@ -91,13 +91,13 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
         };
     }
 
-    /** Returns the same exception with the current thread's stack trace and this one as its cause. */
+    /** Returns a copy of this exception that has the current thread's stack trace, and this exception as its cause. */
     public CallFailedException rethrown() {
         return of(outcome(), String.valueOf(getMessage()), status(), endpointFailures, this)
                 .explained(explanation);
     }
 
-    /** Returns the same exception with a description of the call in front of the message. */
+    /** Returns a copy of this exception whose message begins with the given description of the call. */
     public CallFailedException withContext(String context) {
         return of(outcome(), context + ": " + getMessage(), status(), endpointFailures, getCause())
                 .explained(explanation);
@@ -112,12 +112,15 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
         return text;
     }
 
-    /** Returns what a Pharos server has added to the error, such as the missing permission; may be empty. */
+    /**
+     * Returns the details that a Pharos server added to the error, such as the missing permission. The string may be
+     * empty.
+     */
     public String explanation() {
         return explanation;
     }
 
-    /** Returns what was wrong with each endpoint at a timeout; empty if unknown. */
+    /** Returns the problem of each endpoint when the call timed out, or an empty string if the problems are unknown. */
     public String endpointFailures() {
         return endpointFailures;
     }
@@ -126,7 +129,7 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
         return Outcome.NOT_APPLIED;
     }
 
-    /** Returns the error if it is one that etcd defines. */
+    /** Returns the etcd error, or an empty result if the failure is not an error that etcd defines. */
     public Optional<EtcdError> error() {
         return EtcdError.withMessage(text);
     }
@@ -135,22 +138,22 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
         return text.equals(error.message());
     }
 
-    /** Whether the client's timeout expired, not one of the server. */
+    /** Returns whether the client's timeout expired, as opposed to a timeout in the server. */
     public boolean isTimeout() {
         return code == Status.Code.DEADLINE_EXCEEDED && is(EtcdError.CONTEXT_DEADLINE_EXCEEDED);
     }
 
-    /** Whether the client was closed. */
+    /** Returns whether the call failed because the client was closed. */
     public boolean isClientClosed() {
         return text.equals(CLOSED);
     }
 
-    /** Whether a watch has ended because of the size of a revision. */
+    /** Returns whether a watch ended because the events of one revision were too large. */
     public boolean isRevisionTooLarge() {
         return text.equals(REVISION_TOO_LARGE);
     }
 
-    /** Whether the same call may succeed later. This doesn't say whether repeating it is safe. */
+    /** Returns whether a retry of the call may succeed. The result does not indicate whether a retry is safe. */
     public boolean isTransient() {
         return switch (code) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, ABORTED, INTERNAL, UNKNOWN -> true;
@@ -158,7 +161,10 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
         };
     }
 
-    /** Whether a server has refused the call, and will go on until somebody changes a grant, a limit or the request. */
+    /**
+     * Returns whether a server rejected the call, and will keep rejecting it until a permission, a limit or the request
+     * is changed.
+     */
     public boolean isRefusal() {
         return !isTransient() && !isClientClosed() && code != Status.Code.CANCELLED;
     }

@@ -4,8 +4,10 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if a write was sent but its response was lost. It may have been applied, or may still be applied later. Repeat
- * it only if it is idempotent; otherwise read the current state first. Reads never throw this.
+ * Thrown if a write was sent but its response was lost. The write may have been applied, or may still be applied later.
+ * Reads never throw this exception.
+ *
+ * <p>Retry the write only if it is idempotent. Otherwise, read the current state first.
  */
 public final class CallOutcomeUnknownException extends CallFailedException {
     private static final long serialVersionUID = 1;

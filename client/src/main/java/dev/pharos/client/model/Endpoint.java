@@ -11,9 +11,9 @@ import java.util.Optional;
  * @param address {@code host:port}, or the path of a Unix domain socket
  */
 public record Endpoint(String text, Scheme scheme, String address) {
-    /** Whether the connection uses TLS. */
+    /** The scheme of an endpoint, which determines whether the connection uses TLS. */
     public enum Scheme {
-        /** Uses TLS if TLS options are set. */
+        /** No scheme was given. The connection uses TLS if TLS options are set. */
         NONE,
         HTTP,
         HTTPS,
@@ -98,7 +98,7 @@ public record Endpoint(String text, Scheme scheme, String address) {
         }
     }
 
-    /** Whether the scheme excludes TLS. */
+    /** Returns whether the scheme rules out TLS. */
     public boolean isPlaintext() {
         return scheme == Scheme.HTTP || scheme == Scheme.UNIX;
     }

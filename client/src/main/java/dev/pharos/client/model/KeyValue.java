@@ -28,7 +28,7 @@ public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevi
                 message.getLease());
     }
 
-    /** Returns the same entry with another key. */
+    /** Returns a copy of this entry with the given key. */
     public KeyValue withKey(Bytes newKey) {
         return new KeyValue(newKey, value, createRevision, modRevision, version, lease);
     }

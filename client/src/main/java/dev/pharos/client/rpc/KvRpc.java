@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The gRPC methods of etcd's KV service. Reads are retried on other members; writes are never repeated if they may have
+ * The gRPC methods of etcd's KV service. Reads are retried on other members. A write is never retried if it may have
  * been applied.
  */
 public final class KvRpc {

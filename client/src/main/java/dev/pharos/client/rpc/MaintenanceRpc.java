@@ -23,8 +23,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The gRPC methods of etcd's Maintenance service. Most of them concern the member that receives the call; use a client
- * for a single endpoint to choose it.
+ * The gRPC methods of etcd's Maintenance service. Most methods apply to the member that receives the call. To choose
+ * that member, use {@code Client.forEndpoint}.
  */
 public final class MaintenanceRpc {
     private final ClusterChannel channel;

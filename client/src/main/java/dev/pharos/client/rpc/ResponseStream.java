@@ -14,8 +14,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A blocking reader of a server stream, for one thread. At most {@value #PREFETCH} messages are buffered; after that
- * the server has to wait (backpressure).
+ * A blocking reader of a server stream, for use by a single thread. The reader buffers at most {@value #PREFETCH}
+ * messages. When the buffer is full, the server has to wait (backpressure).
  */
 public final class ResponseStream<A> implements AutoCloseable {
     private static final int PREFETCH = 4;

@@ -8,21 +8,24 @@ import java.util.List;
  * @param revision the revision up to which all events have been delivered, including this batch
  */
 public record WatchBatch(Origin origin, long revision, List<WatchEvent> events) {
-    /** How the events came about, which tells a listener that keeps a copy how to apply them. */
+    /** The origin of a batch, which tells a listener how to apply the events to a local copy of the keys. */
     public enum Origin {
-        /** Events as they happened. */
+        /** The batch contains the changes as they happened. */
         EVENTS,
         /**
-         * The complete current state: replace the copy. A watch starts with it if that was requested. Any watch can
-         * deliver it later, too, if the changes can't be determined: after a restore from a backup, or if the state
-         * before the start revision has been compacted.
+         * The batch contains the complete current state, which replaces the local copy.
+         *
+         * <p>A watch starts with a snapshot if the initial state was requested. Any watch can also deliver a snapshot
+         * later if the changes cannot be determined. This happens after a restore from a backup, or if the state before
+         * the start revision has been compacted.
          */
         SNAPSHOT,
         /**
-         * The difference between the state delivered last and the current one, computed after a compaction removed
-         * events that had not been delivered. A key that changed several times appears once. If it was deleted and
-         * created again, only its create revision shows that. A deletion has the revision at which the key was found
-         * missing.
+         * The batch contains the difference between the last delivered state and the current state. The client computes
+         * this difference if a compaction has removed events that were not delivered yet.
+         *
+         * <p>A key that changed several times appears only once. If a key was deleted and created again, only its
+         * create revision reveals the deletion. A deletion has the revision at which the client found the key missing.
          */
         RESYNC
     }

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A key was written or deleted.
+ * An event that reports that a key was written or deleted.
  *
- * @param keyValue the new state; for a deletion only the key and the revision of the deletion
+ * @param keyValue the new state. For a deletion, it contains only the key and the revision of the deletion.
  * @param previous the previous state, if it was requested and is known
  */
 public record WatchEvent(Type type, KeyValue keyValue, Optional<KeyValue> previous) {

@@ -3,26 +3,28 @@ package dev.pharos.client.watch;
 import dev.pharos.client.model.CallFailedException;
 
 /**
- * Receives the events of a watch, one call at a time, on a callback thread. It may block: later events are then
- * buffered, and beyond 1 MiB they stay on the servers. Other listeners are not affected. An exception is logged and
- * doesn't end the watch.
+ * Receives the events of a watch. The listener is called on a callback thread, one call at a time.
+ *
+ * <p>A listener may block without affecting other listeners. The client then buffers up to 1 MiB of events, and further
+ * events remain on the servers. If the listener throws an exception, the exception is logged and the watch continues.
  */
 @FunctionalInterface
 public interface WatchListener {
     void onEvents(WatchBatch batch);
 
-    /** All events up to this revision have been delivered. Called from time to time when there are no events. */
+    /** Called from time to time while there are no events. All events up to the given revision have been delivered. */
     default void onProgress(long revision) {}
 
     /**
-     * The watch has been resumed on a new stream. No event is lost by that, unless the cluster was restored from a
-     * backup in a way that the client can't notice: with its old ID, and with at least as many revisions by now.
+     * Called when the watch has resumed on a new stream. No events are lost, unless the cluster was restored from a
+     * backup in a way that the client cannot detect. A restore is undetectable if the cluster kept its ID and has
+     * already reached at least its previous revision.
      */
     default void onResumed() {}
 
     /**
-     * The watch has ended, because the servers rejected it or the client was closed. Not called after
-     * {@link Watcher#close}.
+     * Called when the watch has ended because the servers rejected it or the client was closed. This method is not
+     * called after {@link Watcher#close}.
      */
     default void onEnd(CallFailedException reason) {}
 }

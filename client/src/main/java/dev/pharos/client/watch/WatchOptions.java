@@ -6,8 +6,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * What to watch: the keys, the start revision and options. By default a watch delivers every change after it was
- * opened. Immutable.
+ * The keys, the start revision and the options of a watch. By default, a watch delivers every change that happens after
+ * it was opened. Instances are immutable.
  *
  * @param startRevision the first revision whose changes are delivered; 0 for the next one
  * @param maxRevisionBytes see {@link #withMaxRevisionBytes}
@@ -50,7 +50,7 @@ public record WatchOptions(KeyRange keys, long startRevision, Set<Option> option
         return range(KeyRange.single(key));
     }
 
-    /** Watches all keys with this prefix. */
+    /** Creates options that watch all keys with the given prefix. */
     public static WatchOptions prefix(String prefix) {
         return prefix(Bytes.fromUtf8(prefix));
     }
@@ -64,11 +64,11 @@ public record WatchOptions(KeyRange keys, long startRevision, Set<Option> option
     }
 
     /**
-     * Starts at this revision, which may be in the past. Use it if you know the state right before that revision. If
-     * that state has been compacted, the watch delivers the complete current state instead, as with
-     * {@link #withInitialState}.
+     * Starts the watch at the given revision, which may be in the past. Use this option if you know the state
+     * immediately before that revision. If that state has been compacted, the watch delivers the complete current state
+     * instead, as with {@link #withInitialState}.
      *
-     * @param revision 1 for the whole history
+     * @param revision the first revision to deliver, or 1 for the whole history
      */
     public WatchOptions fromRevision(long revision) {
         if (revision < 1) {
@@ -98,17 +98,20 @@ public record WatchOptions(KeyRange keys, long startRevision, Set<Option> option
     }
 
     /**
-     * Ends the watch if events were compacted before they could be delivered, instead of resynchronising. Use it if you
-     * need every single event. It also saves the memory for the names of the keys.
+     * Ends the watch instead of resynchronising if events were compacted before they could be delivered. Use this
+     * option if you need every single event. It also saves memory, because the client need not remember the names of
+     * the keys.
      */
     public WatchOptions failOnCompaction() {
         return with(Option.FAIL_ON_COMPACTION);
     }
 
     /**
-     * Limits the memory in which the client collects a revision that arrives in several messages, such as the deletion
-     * of very many keys. A larger revision is treated as if it had been compacted. Use this option if you watch keys
-     * that untrusted clients write. Without it, the limit is 64 MiB of encoded events.
+     * Limits the memory that the client uses to buffer a revision that arrives in several messages, such as the
+     * deletion of very many keys. A larger revision is treated as if it had been compacted. A limit of 64 MiB of
+     * encoded events always applies, and this option cannot raise it.
+     *
+     * <p>Use this option if you watch keys that untrusted clients write.
      */
     public WatchOptions withMaxRevisionBytes(long bytes) {
         return new WatchOptions(keys, startRevision, options, bytes);

@@ -18,22 +18,23 @@ public final class Watcher implements AutoCloseable {
     }
 
     /**
-     * Completes when the watch is established. All changes after the returned revision will be delivered, even if
-     * connections break. With {@link WatchOptions#withInitialState}, it completes after the listener has got that
-     * state.
+     * Returns a future that completes when the watch is established. All changes after the resulting revision will be
+     * delivered, even if connections break. With {@link WatchOptions#withInitialState}, the future completes after the
+     * listener has received the initial state.
      */
     public CompletableFuture<Long> ready() {
         return ready.copy();
     }
 
     /**
-     * Completes when the listener has got all events that happened before this call. The events delivered until then
-     * lead to the state at the returned revision or a later one. If a listener keeps a copy and applies each batch
-     * atomically, a read from the copy is then as current as a linearizable read.
+     * Returns a future that completes when the listener has received all events that happened before this call. The
+     * events delivered by then produce the state at the resulting revision or at a later revision. If the listener
+     * keeps a local copy and applies each batch atomically, a read from the copy is then as current as a linearizable
+     * read.
      *
-     * <p>The call asks the servers for the newest of the keys, which costs them as much as reading all keys. It fails
-     * if they don't answer. It doesn't use progress notifications, which some servers send too early. Don't wait for it
-     * in the listener itself.
+     * <p>This method asks the servers for the newest of the watched keys, which costs the servers as much as reading
+     * all watched keys. The future fails if the servers do not respond. The method does not use progress notifications,
+     * because some servers send them too early. Do not wait for the future inside the listener.
      */
     public CompletableFuture<Long> syncAsync() {
         return dispatcher.dispatch(session.awaitCaughtUp());
@@ -67,7 +68,10 @@ public final class Watcher implements AutoCloseable {
         return "Watcher[" + session.options().keys() + "]";
     }
 
-    /** Ends the watch. Only a call to the listener that is already running may still finish. Idempotent. */
+    /**
+     * Stops the watch. A call to the listener that is already running may still finish, but no further call starts.
+     * This method is idempotent.
+     */
     @Override
     public void close() {
         session.close();
