@@ -22,14 +22,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The errors that etcd's services return. The text identifies an error: clients compare it exactly and take the code
- * from their own table, and older servers send other codes for some. Pharos may add an {@link ErrorExplanation}.
+ * The errors that etcd's services return. An error is identified by its message: clients compare the message exactly,
+ * and take the status code from their own table. Older servers send different codes for some errors. Pharos may add an
+ * {@link ErrorExplanation}.
  */
 public enum EtcdError {
-    /** Watches don't return it: for them, an empty key means the lowest key. */
+    /** The request has no key. Watches do not return this error, because they treat an empty key as the lowest key. */
     EMPTY_KEY(INVALID_ARGUMENT, "etcdserver: key is not provided"),
     /**
-     * A put was to keep the value or lease of a key that doesn't exist, or an operation of a transaction is not set.
+     * A put tried to keep the value or lease of a key that does not exist, or an operation of a transaction is not set.
      */
     KEY_NOT_FOUND(INVALID_ARGUMENT, "etcdserver: key not found"),
     VALUE_PROVIDED(INVALID_ARGUMENT, "etcdserver: value is provided"),
@@ -42,7 +43,10 @@ public enum EtcdError {
     FUTURE_REVISION(OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision"),
     NO_SPACE(RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
 
-    /** Renewals and time-to-live requests don't return it: they report a missing lease in the TTL of the response. */
+    /**
+     * The lease does not exist. Renewals and time-to-live requests do not return this error, but report a missing lease
+     * in the TTL of the response.
+     */
     LEASE_NOT_FOUND(NOT_FOUND, "etcdserver: requested lease not found"),
     LEASE_EXISTS(FAILED_PRECONDITION, "etcdserver: lease already exists"),
     LEASE_TTL_TOO_LARGE(OUT_OF_RANGE, "etcdserver: too large lease TTL"),
@@ -70,7 +74,7 @@ public enum EtcdError {
     ROOT_USER_MISSING(FAILED_PRECONDITION, "etcdserver: root user does not exist"),
     ROOT_ROLE_MISSING(FAILED_PRECONDITION, "etcdserver: root user does not have root role"),
     USER_EXISTS(FAILED_PRECONDITION, "etcdserver: user name already exists"),
-    /** Also returned for a call without credentials that needs them. */
+    /** The user name is empty, or a call that requires credentials has none. */
     USER_EMPTY(INVALID_ARGUMENT, "etcdserver: user name is empty", Mark.NEW_TOKEN),
     USER_NOT_FOUND(FAILED_PRECONDITION, "etcdserver: user name not found"),
     ROLE_EXISTS(FAILED_PRECONDITION, "etcdserver: role name already exists"),
@@ -92,7 +96,10 @@ public enum EtcdError {
     LEADER_CHANGED(UNAVAILABLE, "etcdserver: leader changed"),
     NOT_CAPABLE(FAILED_PRECONDITION, "etcdserver: not capable"),
     STOPPED(UNAVAILABLE, "etcdserver: server stopped"),
-    /** The outcome of a write is unknown after this error and the next two. */
+    /**
+     * The request timed out. The outcome of a write is unknown after this error, and also after
+     * {@link #TIMEOUT_AFTER_LEADER_FAILURE} and {@link #TIMEOUT_AFTER_CONNECTION_LOSS}.
+     */
     TIMEOUT(UNAVAILABLE, "etcdserver: request timed out"),
     TIMEOUT_AFTER_LEADER_FAILURE(UNAVAILABLE, "etcdserver: request timed out, possibly due to previous leader failure"),
     TIMEOUT_AFTER_CONNECTION_LOSS(UNAVAILABLE, "etcdserver: request timed out, possibly due to connection lost"),
@@ -114,7 +121,10 @@ public enum EtcdError {
     REQUEST_DEADLINE_EXCEEDED(DEADLINE_EXCEEDED, "etcdserver: context deadline exceeded", Mark.NOT_KNOWN),
 
     CONTEXT_CANCELED(CANCELLED, "context canceled", Mark.NOT_KNOWN),
-    /** Also returned for a write that found no leader, so the outcome of a write is unknown. */
+    /**
+     * The deadline of the call expired. This error is also returned for a write that found no leader. The outcome of a
+     * write is unknown.
+     */
     CONTEXT_DEADLINE_EXCEEDED(DEADLINE_EXCEEDED, "context deadline exceeded", Mark.NOT_KNOWN),
 
     /** A user that can only authenticate with a certificate tried to log in with a password. */
@@ -166,19 +176,20 @@ public enum EtcdError {
         return message == null ? Optional.empty() : Optional.ofNullable(BY_MESSAGE.get(message));
     }
 
-    /** Finds the error that a call failed with. Only the text counts, not the code. */
+    /** Finds the error that a call failed with. Only the message is compared, not the status code. */
     public static Optional<EtcdError> in(Throwable failure) {
         return withMessage(Status.fromThrowable(failure).getDescription());
     }
 
     /**
-     * The code that etcd declares for the error. The Go client recognises the error by its text and reports this code.
+     * Returns the status code that etcd declares for the error. The Go client recognises the error by its message and
+     * reports this code.
      */
     public Status.Code declaredCode() {
         return declaredCode;
     }
 
-    /** The code that servers send. For two errors, it differs from the declared one. */
+    /** Returns the status code that servers send. For two errors, this code differs from the declared code. */
     public Status.Code codeOnWire() {
         return mark == Mark.SENT_AS_UNKNOWN ? Status.Code.UNKNOWN : declaredCode;
     }
@@ -187,14 +198,17 @@ public enum EtcdError {
         return message;
     }
 
-    /** Whether the Go client turns the error into one of its own. It passes on any other error as received. */
+    /**
+     * Returns whether the Go client converts this error into one of its own errors. The Go client passes on all other
+     * errors unchanged.
+     */
     public boolean knownToGoClient() {
         return mark != Mark.NOT_KNOWN;
     }
 
     /**
-     * Whether a client with credentials should log in again and repeat the call. The server rejected the call before it
-     * had any effect.
+     * Returns whether a client with credentials should log in again and retry the call. In that case, the server
+     * rejected the call before it had any effect.
      */
     public boolean wantsNewToken() {
         return mark == Mark.NEW_TOKEN;

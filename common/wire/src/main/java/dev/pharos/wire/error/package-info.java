@@ -1,8 +1,9 @@
 /**
- * The errors of etcd's API: {@link EtcdError} lists them with their gRPC codes and exact texts, because clients in
- * every language recognise errors by the text. {@link ErrorExplanation} adds a text for people.
+ * The errors of etcd's API. {@link EtcdError} lists the errors with their gRPC status codes and exact messages, because
+ * clients in every language recognise an error by its message. {@link ErrorExplanation} adds a human-readable
+ * explanation.
  *
- * <p>Servers create errors from this table, and clients recognise them by it.
+ * <p>Servers create their errors from this list, and clients use the same list to recognise them.
  */
 @NullMarked
 package dev.pharos.wire.error;

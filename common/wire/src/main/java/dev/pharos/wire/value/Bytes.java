@@ -9,10 +9,11 @@ import java.util.HexFormat;
 import java.util.Objects;
 
 /**
- * An immutable byte string, ordered like the keys of the store: by unsigned bytes, with a prefix before longer strings.
+ * An immutable byte string. Byte strings are ordered like the keys of the store: bytes are compared as unsigned values,
+ * and a prefix sorts before any longer string that starts with it.
  *
- * <p>A slice shares the array of the original and keeps all of it in memory. Call {@link #compact()} on slices that you
- * keep for long.
+ * <p>A slice shares the array of the original, and keeps the whole array in memory. Call {@link #compact()} on a slice
+ * that you keep for a long time.
  */
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
@@ -52,7 +53,10 @@ public final class Bytes implements Comparable<Bytes> {
         return length == 0 ? EMPTY : new Bytes(bytes, offset, length);
     }
 
-    /** Shares the array of the byte string. Copies only byte strings that have several parts or are not on the heap. */
+    /**
+     * Converts a protobuf byte string, sharing its array if possible. The bytes are copied only if the byte string has
+     * several parts or is not on the heap.
+     */
     public static Bytes fromByteString(ByteString bytes) {
         return ByteStringAccess.of(bytes);
     }
@@ -82,12 +86,12 @@ public final class Bytes implements Comparable<Bytes> {
         return array[offset + Objects.checkIndex(index, length)];
     }
 
-    /** The bytes from an index on. Shares the array. */
+    /** Returns the bytes from the given index to the end. The slice shares the array. */
     public Bytes slice(int from) {
         return slice(from, length);
     }
 
-    /** The bytes from an index (inclusive) to another one (exclusive). Shares the array. */
+    /** Returns the bytes between {@code from} (inclusive) and {@code to} (exclusive). The slice shares the array. */
     public Bytes slice(int from, int to) {
         Objects.checkFromToIndex(from, to, length);
         return to - from == length ? this : wrapUnsafe(array, offset + from, to - from);
@@ -114,14 +118,17 @@ public final class Bytes implements Comparable<Bytes> {
         return wrapUnsafe(joined);
     }
 
-    /** The smallest byte string that is greater than this one: the same bytes and a zero byte. */
+    /** Returns the smallest byte string that is greater than this one, which is this string followed by a zero byte. */
     public Bytes successor() {
         byte[] next = new byte[Math.addExact(length, 1)];
         copyTo(next, 0);
         return wrapUnsafe(next);
     }
 
-    /** The same bytes in an array of their own size, so that a slice no longer keeps the original in memory. */
+    /**
+     * Returns the same bytes in an array of exactly their size, so that the original of a slice can be
+     * garbage-collected.
+     */
     public Bytes compact() {
         return length == array.length ? this : wrapUnsafe(toByteArray());
     }
@@ -144,7 +151,7 @@ public final class Bytes implements Comparable<Bytes> {
         return new String(array, offset, length, UTF_8);
     }
 
-    /** Two lower-case hexadecimal digits for each byte. */
+    /** Returns two lower-case hexadecimal digits for each byte. */
     public String toHex() {
         return HexFormat.of().formatHex(array, offset, offset + length);
     }
@@ -172,7 +179,10 @@ public final class Bytes implements Comparable<Bytes> {
         return computed;
     }
 
-    /** A readable form: printable ASCII as it is, other bytes as {@code \xNN}. */
+    /**
+     * Returns a readable form in double quotes. Printable ASCII characters appear unchanged. Other bytes, quotes and
+     * backslashes appear as {@code \xNN}.
+     */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(length + 2).append('"');

@@ -4,16 +4,18 @@ import com.google.protobuf.ByteString;
 import java.util.function.Function;
 
 /**
- * A key range of etcd's API: a single key, or all keys from a first one up to an end. Requests, watches and permissions
- * use the same two fields. Two ranges are equal when their fields are equal; if each {@link #covers} the other, they
- * contain the same keys.
+ * A key range of etcd's API, which is either a single key or all keys from a first key up to an end. Requests, watches
+ * and permissions use the same two fields.
  *
- * <p>Keys of the store are never empty. An empty key with a range end therefore means the lowest possible key, one zero
- * byte.
+ * <p>Two ranges are equal if their fields are equal. To test whether two ranges contain the same keys, check that each
+ * range {@link #covers} the other.
  *
- * @param key the first key, or the only one
- * @param rangeEnd empty for a single key; one zero byte for all keys from {@code key} on; otherwise the first key after
- *     the range, which is empty if {@code rangeEnd} is not greater than {@code key}
+ * <p>Keys of the store are never empty. An empty key with a range end therefore means the lowest possible key, which is
+ * one zero byte.
+ *
+ * @param key the first key of the range, or its only key
+ * @param rangeEnd the exclusive end of the range. An empty value selects only {@code key}, and one zero byte selects
+ *     all keys from {@code key} on. With any other value that is not greater than {@code key}, the range is empty.
  */
 public record KeyRange(Bytes key, Bytes rangeEnd) {
     private static final Bytes ZERO = Bytes.fromHex("00");
@@ -43,7 +45,7 @@ public record KeyRange(Bytes key, Bytes rangeEnd) {
         return new KeyRange(key, ZERO);
     }
 
-    /** All keys that start with the prefix. An empty prefix means all keys. */
+    /** Returns the range of all keys that start with the prefix. An empty prefix selects all keys. */
     public static KeyRange prefix(Bytes prefix) {
         return new KeyRange(prefix, prefixEnd(prefix));
     }
@@ -53,8 +55,9 @@ public record KeyRange(Bytes key, Bytes rangeEnd) {
     }
 
     /**
-     * The range end for all keys with the prefix: the last byte below 0xff is incremented and the bytes after it are
-     * dropped. If there is no such byte, the range is open-ended, and the result is one zero byte.
+     * Returns the range end that selects all keys with the prefix. To compute the end, the last byte below 0xff is
+     * incremented and the bytes after it are dropped. If there is no such byte, the range is open-ended, and the result
+     * is one zero byte.
      */
     public static Bytes prefixEnd(Bytes prefix) {
         for (int last = prefix.length() - 1; last >= 0; last--) {
@@ -91,7 +94,7 @@ public record KeyRange(Bytes key, Bytes rangeEnd) {
         return candidate.compareTo(key) >= 0 && (isOpenEnded() || candidate.compareTo(rangeEnd) < 0);
     }
 
-    /** Whether this range contains every key of the other one. Every range covers an empty one. */
+    /** Returns whether this range contains every key of the other range. Every range covers an empty range. */
     public boolean covers(KeyRange other) {
         if (other.isSingle()) {
             return contains(other.key);
@@ -105,7 +108,7 @@ public record KeyRange(Bytes key, Bytes rangeEnd) {
         return isOpenEnded() || (!other.isOpenEnded() && other.rangeEnd.compareTo(bound()) <= 0);
     }
 
-    /** Whether the ranges have a key in common. */
+    /** Returns whether the two ranges have a key in common. */
     public boolean intersects(KeyRange other) {
         return !isEmpty() && !other.isEmpty() && startsWithin(other) && other.startsWithin(this);
     }
@@ -119,7 +122,7 @@ public record KeyRange(Bytes key, Bytes rangeEnd) {
         return isSingle() ? key.successor() : rangeEnd;
     }
 
-    /** Like {@link #toString}, but with long keys cut and without quotes, for messages and logs. */
+    /** Returns a short form of {@link #toString} for messages and logs, without quotes and with long keys truncated. */
     public String toShortString() {
         return format(KeyRange::shorten);
     }
