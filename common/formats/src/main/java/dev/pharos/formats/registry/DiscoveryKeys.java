@@ -5,7 +5,7 @@ import dev.pharos.wire.value.Bytes;
 import java.util.Optional;
 
 /**
- * The keys of services in the registry, readable with any etcd client:
+ * The layout of the registry's keys, which any etcd client can read.
  *
  * <pre>
  *   FOLDER/SERVICE/instances/ID      what an instance registered; attached to its lease
@@ -14,10 +14,10 @@ import java.util.Optional;
  *   FOLDER.followers/SERVICE/ID      the acknowledgement of a consumer, or of a member for its consumers; leased
  * </pre>
  *
- * Acknowledgements have a prefix of their own: consumers write them whenever instances drain, and would otherwise all
- * receive each other's.
+ * <p>Acknowledgements have a separate prefix because consumers write them whenever instances drain. With a shared
+ * prefix, every consumer would receive the acknowledgements of all other consumers.
  *
- * @param folder the first part of all keys, without a slash at the end
+ * @param folder the common prefix of all keys, without a trailing slash
  */
 public record DiscoveryKeys(String folder) {
     private static final DiscoveryKeys DEFAULT = new DiscoveryKeys("discovery");
@@ -25,7 +25,7 @@ public record DiscoveryKeys(String folder) {
     private static final String FENCES = ".fence/";
     private static final String SETTINGS = "settings";
 
-    /** The default settings. */
+    /** Returns the default layout, whose prefix is {@code discovery}. */
     public static DiscoveryKeys defaults() {
         return DEFAULT;
     }
@@ -46,7 +46,7 @@ public record DiscoveryKeys(String folder) {
     /**
      * A parsed key.
      *
-     * @param id empty for settings
+     * @param id the ID of the instance, or an empty string for a settings key
      */
     public record ParsedKey(String service, KeyType keyType, String id) {}
 
@@ -109,7 +109,7 @@ public record DiscoveryKeys(String folder) {
         return folder + ".followers/" + service + "/";
     }
 
-    /** Parses a key; empty if it isn't one of these. */
+    /** Parses a key. The result is empty if the key is not an instance, override or settings key of this layout. */
     public Optional<ParsedKey> parse(Bytes key) {
         String text = key.toUtf8();
         if (!text.startsWith(rootPrefix())) {

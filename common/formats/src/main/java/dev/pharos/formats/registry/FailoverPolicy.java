@@ -17,13 +17,13 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * What the settings of a service say about sites, and the one function that divides its calls among them. Invalid
- * settings count as missing. Immutable.
+ * The settings of a service for failover between sites. This class also contains the function that divides the
+ * service's calls among the sites. Invalid settings are treated as missing. Instances are immutable.
  *
  * @param isExported whether other sites may copy the service
- * @param order the sites that get calls, the preferred one first; has {@link SiteShare#LOCAL}
- * @param minInstances how many available instances this site needs to keep all its calls; 0 if that isn't set
- * @param isDrained whether this site gets calls only if no other one can take them
+ * @param order the sites that receive calls, in order of preference, including {@link SiteShare#LOCAL}
+ * @param minInstances how many available instances this site needs to keep all its calls, or 0 if not set
+ * @param isDrained whether this site receives calls only if no other site can take them
  * @param returnTime how long a site takes to get all its calls back
  */
 public record FailoverPolicy(
@@ -31,7 +31,7 @@ public record FailoverPolicy(
     /** The setting that {@code pharos sites drain} writes. */
     public static final String DRAINED = "site-drained";
 
-    /** Preferred instances get at most this multiple of their usual calls, as in Envoy. */
+    /** The maximum load of preferred instances, as a multiple of their usual number of calls, as in Envoy. */
     public static final double MAX_LOAD_FACTOR = 1.4;
 
     private static final Duration DEFAULT_RETURN_TIME = Duration.ofSeconds(30);
@@ -59,7 +59,10 @@ public record FailoverPolicy(
         return names.size() <= MAX_SITES && names.stream().allMatch(SiteKeys::isName);
     }
 
-    /** Says why a setting is invalid; empty if it is valid, or not about sites. */
+    /**
+     * Returns the reason why a setting is invalid. The result is empty if the setting is valid or does not concern
+     * sites.
+     */
     public static Optional<String> findFlaw(String name, String value) {
         return Optional.ofNullable(RULES.get(name))
                 .filter(rule -> !rule.test().test(value))

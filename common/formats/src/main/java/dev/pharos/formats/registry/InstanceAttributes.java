@@ -7,16 +7,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Attributes by which instances are selected: zone, version, tags and metadata. An empty string means that the
- * attribute isn't set. Immutable.
+ * The attributes by which instances are selected: zone, version, tags and metadata. An empty string means that the
+ * attribute is not set. The attributes are immutable.
  *
- * @param origin what an agent needs to show an instance as it was registered through Consul's or Eureka's API
+ * @param origin the data that an agent needs to present the instance as it was registered through the Consul or Eureka
+ *     API
  */
 public record InstanceAttributes(
         String zone, String version, Set<String> tags, Map<String, String> metadata, String origin) {
     public static final InstanceAttributes EMPTY = new InstanceAttributes("", "", Set.of(), Map.of());
 
-    /** The metadata key for the reason why health checks give the instance no calls, or fewer. */
+    /** The metadata key for the reason why health checks have reduced or stopped the calls to the instance. */
     public static final String HEALTH = "health";
 
     /** The metadata key for the name of the machine that the instance runs on. */
@@ -51,7 +52,7 @@ public record InstanceAttributes(
         return new InstanceAttributes(zone, version, more, metadata, origin);
     }
 
-    /** Adds or replaces an entry of the metadata. */
+    /** Returns a copy of these attributes in which the given metadata entry is added or replaced. */
     public InstanceAttributes with(String name, String value) {
         Map<String, String> more = new TreeMap<>(metadata);
         more.put(name, value);

@@ -3,10 +3,10 @@ package dev.pharos.formats.registry;
 import java.util.Optional;
 
 /**
- * An operator's override of an instance's status, weight or both. It has its own key, so that it outlives
- * registrations, and takes precedence over what the instance registered.
+ * An operator's override of an instance's status, weight or both. An override takes precedence over the values that the
+ * instance registered. It is stored under its own key, so it outlives the registration.
  *
- * @param reason why, for people
+ * @param reason a human-readable reason for the override
  */
 public record InstanceOverride(Optional<InstanceStatus> status, Optional<Integer> weight, String reason) {
     public InstanceOverride {
@@ -28,7 +28,7 @@ public record InstanceOverride(Optional<InstanceStatus> status, Optional<Integer
         return new InstanceOverride(Optional.empty(), Optional.of(weight), reason);
     }
 
-    /** Fills in the values that this override doesn't set from an earlier one. */
+    /** Returns a copy of this override in which unset values are taken from the given earlier override. */
     public InstanceOverride withDefaultsFrom(InstanceOverride before) {
         return new InstanceOverride(
                 status.or(before::status), weight.or(before::weight), reason.isEmpty() ? before.reason() : reason);

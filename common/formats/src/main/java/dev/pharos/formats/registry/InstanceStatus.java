@@ -2,19 +2,19 @@ package dev.pharos.formats.registry;
 
 import java.util.Locale;
 
-/** The status of an instance, which scales its share of the calls. Ordered from best to worst. */
+/** The status of an instance, which scales its share of the calls. The constants are ordered from best to worst. */
 public enum InstanceStatus {
-    /** Gets its full share of the calls. */
+    /** The instance receives its full share of the calls. */
     UP(1),
-    /** Gets few calls, since its caches are cold. */
+    /** The instance receives few calls, because its caches are cold. */
     WARMING(0.1),
-    /** Gets half of its share: it works, but not well. */
+    /** The instance works, but not well, and receives half of its share of the calls. */
     DEGRADED(0.5),
-    /** Gets no calls: its own health checks fail. */
+    /** The instance receives no calls, because its own health checks fail. */
     FAILING(0),
-    /** Gets no new calls: it finishes those it has, and stops soon. */
+    /** The instance receives no new calls. It finishes the calls in progress and stops soon. */
     DRAINING(0),
-    /** Gets no calls until an operator or the program changes the status. */
+    /** The instance receives no calls until an operator or the application changes the status. */
     MAINTENANCE(0);
 
     private final double weightFactor;
@@ -32,7 +32,7 @@ public enum InstanceStatus {
         return weightFactor > 0;
     }
 
-    /** Returns the worse of the two. */
+    /** Returns this status or the given status, whichever is worse. */
     public InstanceStatus orWorse(InstanceStatus other) {
         return compareTo(other) >= 0 ? this : other;
     }
@@ -43,7 +43,7 @@ public enum InstanceStatus {
     }
 
     /**
-     * Parses a name in any case.
+     * Parses the name of a status, ignoring case.
      *
      * @throws IllegalArgumentException if there is no such status
      */

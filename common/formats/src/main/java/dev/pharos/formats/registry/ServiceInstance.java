@@ -8,13 +8,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An instance of a service. Immutable.
+ * An immutable description of an instance of a service.
  *
- * @param id unique among the instances of the service
- * @param host the name or address at which clients reach it
- * @param ports by name, such as {@code http} or {@code grpc}; the first one is the main port
- * @param weight its share of the calls relative to the others; {@value #DEFAULT_WEIGHT} by default
- * @param registeredAt when it was registered, by the clock of its machine
+ * @param id the ID, which is unique among the instances of the service
+ * @param host the host name or address at which clients reach the instance
+ * @param ports the ports by name, such as {@code http} or {@code grpc}. The first entry is the main port.
+ * @param weight the share of the calls relative to other instances, {@value #DEFAULT_WEIGHT} by default
+ * @param registeredAt when the instance was registered, according to the clock of its machine
  */
 public record ServiceInstance(
         String service,
@@ -56,7 +56,7 @@ public record ServiceInstance(
     /**
      * Returns the main port.
      *
-     * @throws IllegalStateException if it has none
+     * @throws IllegalStateException if the instance has no port
      */
     public int port() {
         return ports.values().stream()
@@ -65,9 +65,9 @@ public record ServiceInstance(
     }
 
     /**
-     * Returns the port with this name.
+     * Returns the port with the given name.
      *
-     * @throws IllegalArgumentException if it has none
+     * @throws IllegalArgumentException if the instance has no such port
      */
     public int port(String name) {
         Integer port = ports.get(name);
@@ -92,17 +92,19 @@ public record ServiceInstance(
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }
 
-    /** Whether it gets new calls: its status and weight allow them, and it has a port. */
+    /**
+     * Returns whether the instance receives new calls. Its status and weight must allow calls, and it must have a port.
+     */
     public boolean isAvailable() {
         return weight > 0 && status.isAvailable() && !ports.isEmpty();
     }
 
-    /** Returns its weight, lowered by the factor of its status. */
+    /** Returns the weight multiplied by the weight factor of the status. */
     public double effectiveWeight() {
         return weight * status.weightFactor();
     }
 
-    /** Returns why it gets no calls, in a few words; empty if it is available. */
+    /** Returns a short reason why the instance receives no calls, or an empty string if the instance is available. */
     public String unavailableReason() {
         if (isAvailable()) {
             return "";
@@ -113,16 +115,20 @@ public record ServiceInstance(
         return status.isAvailable() ? "with weight 0" : status.text();
     }
 
-    /** Returns the site that it was imported from; {@link SiteShare#LOCAL} if it is in the caller's own. */
+    /**
+     * Returns the site from which the instance was imported, or {@link SiteShare#LOCAL} if the instance is in the
+     * caller's own site.
+     */
     public String site() {
         return attributes.metadata().getOrDefault(InstanceAttributes.SITE, SiteShare.LOCAL);
     }
 
     /**
-     * Returns this instance of a site as callers elsewhere see it: at its {@link InstanceAttributes#WAN_ADDRESS}, if it
-     * has one. A port in that address replaces the main port.
+     * Returns this instance of the given site as callers in other sites see it. If the instance has a
+     * {@link InstanceAttributes#WAN_ADDRESS}, that address replaces the host. If the WAN address includes a port, that
+     * port replaces the main port.
      *
-     * @throws IllegalArgumentException if that address is malformed
+     * @throws IllegalArgumentException if the WAN address is malformed
      */
     public ServiceInstance importedFrom(String site) {
         ServiceInstance imported = withAttributes(attributes.with(InstanceAttributes.SITE, site));

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Key-value settings of a whole service, such as the one of self-preservation. Consumers apply those that they know.
- * Immutable.
+ * The immutable key-value settings of a whole service, such as the setting for self-preservation. Each consumer applies
+ * the settings that it knows.
  */
 public record ServiceSettings(Map<String, String> values) {
     public static final ServiceSettings EMPTY = new ServiceSettings(Map.of());

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The state of a link, which copies one prefix of another site. Immutable.
+ * The state of a link, which copies the keys under one prefix from another site. Instances are immutable.
  *
- * @param prefix of the keys in that site
+ * @param prefix the prefix of the keys in the other site
  */
 public record SiteLink(String site, String prefix, State state, Report report) {
     /** How long a copy counts as current after its source has confirmed it. */
@@ -41,12 +41,13 @@ public record SiteLink(String site, String prefix, State state, Report report) {
     }
 
     /**
-     * What the active agent has written about the link: when something changed, and otherwise once a minute.
+     * The report that the active agent writes about a link. The agent writes a report whenever something changes, and
+     * otherwise once a minute.
      *
      * @param source the URLs of the other site
-     * @param maxStale how long the copy is used without a confirmation; zero if it is never dropped
-     * @param problem why the link doesn't work; empty if it does
-     * @param skipped which keys aren't copied, and why; empty if there are none
+     * @param maxStale how long the copy is used without a confirmation, or zero if the copy is never dropped
+     * @param problem why the link does not work, or an empty string if the link works
+     * @param skipped which keys are not copied and why, or an empty string if no keys are skipped
      */
     public record Report(
             String agent,
@@ -71,7 +72,7 @@ public record SiteLink(String site, String prefix, State state, Report report) {
             return json.toString();
         }
 
-        /** Reads the stored form. A malformed one becomes a report of that problem. */
+        /** Decodes the stored form. If the value is malformed, the result is a report that describes this problem. */
         public static Report decode(Bytes value) {
             try {
                 JsonObject json = JsonParser.parseString(value.slice(0, Math.min(value.length(), MAX_REPORT_BYTES))
@@ -98,9 +99,9 @@ public record SiteLink(String site, String prefix, State state, Report report) {
     /**
      * A moment at which the copy was equal to its source.
      *
-     * @param at by the clock of the agent
-     * @param revision of the source
-     * @param lag how long it took to find that out: a round trip, and the changes that were on their way
+     * @param at the time, according to the clock of the agent
+     * @param revision the revision of the source
+     * @param lag how long the confirmation took, which includes a round trip and the changes that were in transit
      */
     public record Confirmation(Instant at, long revision, Duration lag) {}
 
@@ -135,7 +136,10 @@ public record SiteLink(String site, String prefix, State state, Report report) {
                 .toList();
     }
 
-    /** Returns this link for a reader whose own registry has last answered so long ago. */
+    /**
+     * Returns this link as seen by a reader whose own registry has not responded for the given time. A current link is
+     * reported as stale once that time reaches twice {@link #FRESH_TIME}.
+     */
     public SiteLink seenAfter(Duration silence) {
         // A reader that is connected hears from its registry at least once in each FRESH_TIME.
         if (state != State.CURRENT || silence.compareTo(FRESH_TIME.multipliedBy(2)) < 0) {
@@ -154,7 +158,10 @@ public record SiteLink(String site, String prefix, State state, Report report) {
         return state == State.CURRENT || state == State.STALE;
     }
 
-    /** Returns at most how long ago the source has confirmed the copy; empty if it never has. */
+    /**
+     * Returns an upper bound for the time since the source last confirmed the copy. The result is empty if the source
+     * has never confirmed the copy.
+     */
     public Optional<Duration> age(Instant now) {
         return report.confirmation().map(last -> {
             Duration age = now.isAfter(last.at()) ? Duration.between(last.at(), now) : Duration.ZERO;
@@ -162,7 +169,7 @@ public record SiteLink(String site, String prefix, State state, Report report) {
         });
     }
 
-    /** Says how current the copy is, and what is wrong, in one line. */
+    /** Returns a one-line description of how current the copy is, including any problem. */
     public String describe(Instant now) {
         String confirmed = age(now).map(age -> state == State.CURRENT
                         ? "confirmed within " + FRESH_TIME.toSeconds() + " s"
@@ -171,7 +178,7 @@ public record SiteLink(String site, String prefix, State state, Report report) {
         return state.text() + ", " + confirmed + (problem().isEmpty() ? "" : ": " + problem());
     }
 
-    /** Returns why the link doesn't work; empty if it does, or if it makes its first copy. */
+    /** Returns why the link does not work. The string is empty if the link works or is making its first copy. */
     public String problem() {
         return report.problem().isEmpty() && (state == State.STALE || state == State.DROPPED)
                 ? "no agent has reported; " + report.agent() + " was the last one"

@@ -1,4 +1,7 @@
-/** What the registry stores about a service, and under which keys. Clients and the console read it alike. */
+/**
+ * The data that the registry stores about a service, and the layout of its keys. Both the clients and the console read
+ * this format.
+ */
 @NullMarked
 package dev.pharos.formats.registry;
 
