@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Real Pharos servers inside this JVM, on loopback and free ports. They share no library with the application.
+ * A cluster of real Pharos servers that run inside this JVM and listen on free ports of the loopback interface. The
+ * servers share no libraries with the application.
  *
  * <pre>{@code
  * try (LocalCluster cluster = LocalCluster.start(directory);
@@ -14,8 +15,8 @@ import java.util.Objects;
  * }
  * }</pre>
  *
- * <p>With {@code --cert-file} or {@code --auto-tls} among the flags, the client URLs use https. Start and stop members
- * on one thread at a time; the other methods are thread-safe.
+ * <p>If the flags include {@code --cert-file} or {@code --auto-tls}, the client URLs use https. Only one thread at a
+ * time may start or stop members. All other methods are thread-safe.
  */
 public final class LocalCluster implements AutoCloseable {
     private static final String SERVER_CLASS = "dev.pharos.server.embedded.LocalCluster";
@@ -28,9 +29,9 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a single-member cluster and returns when it serves.
+     * Starts a single-member cluster and blocks until it serves requests.
      *
-     * @param dataDir the data directory; existing data is used
+     * @param dataDir the data directory. If it already contains data, the server uses that data.
      * @param flags more command-line flags of the server
      */
     public static LocalCluster start(Path dataDir, String... flags) throws InterruptedException {
@@ -38,7 +39,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster and returns when all members serve.
+     * Starts a cluster and blocks until all members serve requests.
      *
      * @param dataDir the parent of the members' data directories; must be empty
      * @param flags more command-line flags, for all members
@@ -54,7 +55,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Returns a member by its number, from 0. */
+    /** Returns the member with the given zero-based index. */
     public LocalServer member(int number) {
         return members().get(number);
     }
@@ -72,7 +73,7 @@ public final class LocalCluster implements AutoCloseable {
         return new LocalServer(cluster.get("leader"));
     }
 
-    /** The running members that don't lead. */
+    /** Returns the running members other than the leader. Like {@link #leader}, this method waits for a leader. */
     public List<LocalServer> followers() {
         return servers("followers");
     }
@@ -81,22 +82,24 @@ public final class LocalCluster implements AutoCloseable {
         return ((List<?>) cluster.get(method)).stream().map(LocalServer::new).toList();
     }
 
-    /** The client URL of the first member, as {@code http://host:port}. */
+    /** Returns the client URL of the first member, as {@code http://host:port}. */
     public String clientUrl() {
         return member(0).clientUrl();
     }
 
-    /** The client address of the first member, as {@code host:port}. */
+    /** Returns the client address of the first member, as {@code host:port}. */
     public String endpoint() {
         return member(0).endpoint();
     }
 
-    /** The client URLs of all members, for a client that must survive the loss of one. */
+    /** Returns the client URLs of all members. Use these URLs for a client that must survive the loss of a member. */
     public List<String> clientUrls() {
         return members().stream().map(LocalServer::clientUrl).toList();
     }
 
-    /** Revokes all leases and deletes all keys. It needs a cluster without TLS and authentication. */
+    /**
+     * Revokes all leases and deletes all keys. This method requires a cluster without TLS and without authentication.
+     */
     public void clear() {
         cluster.run("clear");
     }
@@ -104,7 +107,7 @@ public final class LocalCluster implements AutoCloseable {
     /**
      * Stops all members.
      *
-     * @throws IllegalStateException if one of them had failed by itself
+     * @throws IllegalStateException if a member had failed on its own
      */
     @Override
     public void close() {

@@ -48,7 +48,7 @@ public final class LocalClusterExtension
     /** A {@code @Nested} class shares the cluster of its outer class. */
     private int openClasses;
 
-    /** One member with default options. */
+    /** Creates an extension that starts one member with the default options. */
     public LocalClusterExtension() {
         this(1, List.of(), false);
     }
@@ -60,24 +60,24 @@ public final class LocalClusterExtension
     }
 
     /**
-     * A cluster of so many members.
+     * Creates an extension that starts the given number of members.
      *
-     * @param flags command-line flags for each of them, such as {@code --quota-backend-bytes=16777216}
+     * @param flags command-line flags for each member, such as {@code --quota-backend-bytes=16777216}
      */
     public static LocalClusterExtension withMembers(int members, String... flags) {
         LocalCluster.requireMembers(members);
         return new LocalClusterExtension(members, List.of(flags), false);
     }
 
-    /** The same, but before each test all keys are deleted and all leases revoked. */
+    /** Returns a copy of this extension that deletes all keys and revokes all leases before each test. */
     public LocalClusterExtension withEmptyStore() {
         return new LocalClusterExtension(members, flags, true);
     }
 
     /**
-     * The cluster of the test class that is running.
+     * Returns the cluster of the running test class.
      *
-     * @throws IllegalStateException before the first test of the class and after the last one
+     * @throws IllegalStateException if called before the first test of the class or after its last test
      */
     public LocalCluster cluster() {
         LocalCluster running = cluster;

@@ -11,7 +11,8 @@ public final class LocalServer {
     }
 
     /**
-     * Starts the member and returns when it serves, which requires a majority. Does nothing if it is running.
+     * Starts the member and blocks until it serves requests, which requires a quorum. This method does nothing if the
+     * member is already running.
      *
      * @param flags more command-line flags for this start
      */
@@ -32,12 +33,12 @@ public final class LocalServer {
         return (Path) server.get("dataDir");
     }
 
-    /** The client URL, as {@code http://host:port}. */
+    /** Returns the client URL, as {@code http://host:port}. */
     public String clientUrl() {
         return (String) server.get("clientUrl");
     }
 
-    /** The client address, as {@code host:port}. */
+    /** Returns the client address, as {@code host:port}. */
     public String endpoint() {
         return (String) server.get("endpoint");
     }

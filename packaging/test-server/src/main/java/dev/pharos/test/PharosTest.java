@@ -11,8 +11,8 @@ import org.springframework.core.annotation.AliasFor;
 import org.springframework.test.context.TestPropertySource;
 
 /**
- * A {@code @SpringBootTest} with a real Pharos server inside, on a free port and with an empty store. Tests that share
- * an application context share the server. The application needs Pharos' Spring Boot starter.
+ * A {@code @SpringBootTest} that runs an embedded Pharos server on a free port, with an empty store. Tests that share
+ * an application context also share the server. The application must use the Pharos Spring Boot starter.
  *
  * <pre>{@code
  * @PharosTest(webEnvironment = WebEnvironment.RANDOM_PORT)
