@@ -18,7 +18,7 @@ import net.javacrumbs.shedlock.support.LockException;
 import net.javacrumbs.shedlock.support.Utils;
 
 /**
- * Stores ShedLock's locks in Pharos or etcd.
+ * A lock provider that stores ShedLock's locks in Pharos or etcd.
  *
  * <pre>{@code
  * @Bean
@@ -27,15 +27,18 @@ import net.javacrumbs.shedlock.support.Utils;
  * }
  * }</pre>
  *
- * <p><b>Guarantee.</b> That of ShedLock's JDBC provider. A lock lasts until it is unlocked and {@code lockAtLeastFor}
- * has passed, or until {@code lockAtMostFor} has passed. Neither time depends on the life of the application, or on
- * leader elections in the cluster. Locks can be extended. If the cluster doesn't answer, a call throws
- * {@link LockException}; an empty result always means that the lock is held.
+ * <p><b>Guarantee.</b> This provider gives the same guarantee as ShedLock's JDBC provider. A lock is held until it is
+ * unlocked and {@code lockAtLeastFor} has passed, or until {@code lockAtMostFor} has passed. Neither duration depends
+ * on whether the application keeps running, or on leader elections in the cluster. Locks can be extended. If the
+ * cluster does not respond, a call throws {@link LockException}, so an empty result of {@code lock} always means that
+ * the lock is already held.
  *
- * <p><b>Limits.</b> As everywhere in ShedLock, the clocks of the instances must agree, and a job that runs for longer
- * than {@code lockAtMostFor} loses its lock without noticing. These locks don't exclude a {@code DistributedLock}.
+ * <p><b>Limits.</b> As with every ShedLock provider, the clocks of the instances must be synchronized, and a job that
+ * runs for longer than {@code lockAtMostFor} loses its lock without noticing. These locks and a {@code DistributedLock}
+ * do not exclude each other.
  *
- * <p>Each lock is one key, whose value is the time until which it is locked, followed by its holder. Thread-safe.
+ * <p>Each lock is stored as one key, whose value is the expiry time of the lock followed by its holder. This class is
+ * thread-safe.
  */
 public final class PharosLockProvider implements ExtensibleLockProvider {
     private final Client client;
@@ -46,7 +49,12 @@ public final class PharosLockProvider implements ExtensibleLockProvider {
         this(client, "shedlock/");
     }
 
-    /** @param prefix precedes the names of the locks in their keys; only providers with the same prefix share locks */
+    /**
+     * Creates a provider that stores its locks under the given prefix.
+     *
+     * @param prefix the string that precedes the name of a lock in its key. Only providers with the same prefix share
+     *     locks.
+     */
     public PharosLockProvider(Client client, String prefix) {
         this.client = client;
         this.prefix = prefix;
