@@ -28,13 +28,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Real servers inside this JVM, on loopback and free ports, for tests and experiments. Their data is in a directory of
- * the caller. A single-member cluster can be started again from its directory. A larger cluster can't, because its
- * members know each other by ports that the next cluster wouldn't have; stop and start its members one by one instead.
+ * A cluster of real servers that run inside this JVM, for tests and experiments. The servers listen on free ports of
+ * the loopback interface, and store their data in a directory that the caller chooses.
  *
- * <p>With {@code --cert-file} or {@code --auto-tls} among the flags, the client URLs use https; likewise for peers.
+ * <p>A single-member cluster can be started again from its directory. A larger cluster cannot, because its members know
+ * each other by their ports, and a new cluster would use different ports. Instead, stop and start the members
+ * individually.
  *
- * <p>Applications use the class of the same name in {@code pharos-test-server}, which calls this one by reflection.
+ * <p>If the flags include {@code --cert-file} or {@code --auto-tls}, the client URLs use https. The corresponding peer
+ * flags have the same effect on the peer URLs.
+ *
+ * <p>Applications use the class of the same name in {@code pharos-test-server}, which calls this class by reflection.
  */
 public final class LocalCluster implements AutoCloseable {
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
@@ -48,9 +52,9 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a single-member cluster and returns when it serves.
+     * Starts a single-member cluster and blocks until it serves requests.
      *
-     * @param dataDir the data directory; existing data is used
+     * @param dataDir the data directory. If it already contains data, the server uses that data.
      * @param flags more command-line flags
      */
     public static LocalCluster start(Path dataDir, String... flags) throws InterruptedException {
@@ -60,7 +64,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster and returns when all members serve.
+     * Starts a cluster and blocks until all members serve requests.
      *
      * @param dataDir the parent of the members' data directories; must be empty
      * @param members the number of members
@@ -117,9 +121,10 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Prepares one more member, which isn't started yet. Add its peer URL to the cluster, then start it.
+     * Creates an additional member without starting it. Add the member's peer URL to the cluster, and then start the
+     * member.
      *
-     * @param dataDir its data directory
+     * @param dataDir the data directory of the new member
      * @param flags more command-line flags
      */
     public LocalServer newMember(Path dataDir, String... flags) {
@@ -134,7 +139,7 @@ public final class LocalCluster implements AutoCloseable {
         return added;
     }
 
-    /** Returns a member by its number, from 0. */
+    /** Returns the member with the given zero-based index. */
     public LocalServer member(int number) {
         return members.get(number);
     }
@@ -174,7 +179,7 @@ public final class LocalCluster implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** The running members that don't lead. */
+    /** Returns the running members other than the leader. Like {@link #leader}, this method waits for a leader. */
     public List<LocalServer> followers() {
         LocalServer leader = leader();
         return running().stream().filter(member -> member != leader).toList();
@@ -184,17 +189,17 @@ public final class LocalCluster implements AutoCloseable {
         return members.stream().filter(LocalServer::isRunning).toList();
     }
 
-    /** The client URL of the first member, as {@code http://host:port}. */
+    /** Returns the client URL of the first member, as {@code http://host:port}. */
     public String clientUrl() {
         return member(0).clientUrl();
     }
 
-    /** The client address of the first member, as {@code host:port}. */
+    /** Returns the client address of the first member, as {@code host:port}. */
     public String endpoint() {
         return member(0).endpoint();
     }
 
-    /** The peer URL of the first member. */
+    /** Returns the peer URL of the first member. */
     public String peerUrl() {
         return member(0).peerUrl();
     }
@@ -209,7 +214,9 @@ public final class LocalCluster implements AutoCloseable {
         return member(0).server();
     }
 
-    /** Revokes all leases and deletes all keys, through a connection without TLS or a user. */
+    /**
+     * Revokes all leases and deletes all keys. This method requires a cluster without TLS and without authentication.
+     */
     public void clear() {
         ManagedChannel channel = NettyChannelBuilder.forTarget(leader().endpoint())
                 .usePlaintext()
@@ -234,7 +241,7 @@ public final class LocalCluster implements AutoCloseable {
     /**
      * Stops all members.
      *
-     * @throws IllegalStateException if one of them had failed by itself
+     * @throws IllegalStateException if a member had failed on its own
      */
     @Override
     public void close() {

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a {@link LocalCluster}. It keeps its data directory and its addresses when it is restarted. Starting
- * and stopping is for the thread that owns the cluster; the accessors are thread-safe.
+ * One member of a {@link LocalCluster}. The member keeps its data directory and its addresses when it is restarted.
+ * Only the thread that owns the cluster may start or stop the member. The accessors are thread-safe.
  */
 public final class LocalServer {
     private final LocalMemberAddress address;
@@ -41,7 +41,8 @@ public final class LocalServer {
     }
 
     /**
-     * Starts the member and returns when it serves, which requires a majority. Does nothing if it is running.
+     * Starts the member and blocks until it serves requests, which requires a quorum. This method does nothing if the
+     * member is already running.
      *
      * @param flags more command-line flags for this start
      * @throws RuntimeException if it can't start; the message says why, and nothing is left running
@@ -90,7 +91,7 @@ public final class LocalServer {
         return running;
     }
 
-    /** Why the member failed since its last start; empty if it didn't. */
+    /** Returns why the member has failed since its last start, or an empty result if it has not failed. */
     public Optional<Throwable> failure() {
         return Optional.ofNullable(failure.get());
     }
@@ -99,22 +100,22 @@ public final class LocalServer {
         return address;
     }
 
-    /** The data directory. */
+    /** Returns the data directory. */
     public Path dataDir() {
         return dataDir;
     }
 
-    /** The client URL, as {@code http://host:port}. */
+    /** Returns the client URL, as {@code http://host:port}. */
     public String clientUrl() {
         return address.clientUrl();
     }
 
-    /** The client address, as {@code host:port}. */
+    /** Returns the client address, as {@code host:port}. */
     public String endpoint() {
         return URI.create(address.clientUrl()).getAuthority();
     }
 
-    /** The peer URL. */
+    /** Returns the peer URL. */
     public String peerUrl() {
         return address.peerUrl();
     }

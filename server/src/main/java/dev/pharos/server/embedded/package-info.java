@@ -1,7 +1,7 @@
 /**
- * {@link LocalCluster} starts one or more real members inside a JVM, for tests and experiments.
+ * Embedded servers for tests and experiments. {@link LocalCluster} starts one or more real members inside a JVM.
  *
- * <p>Threads: the thread that owns the cluster, unless a class says otherwise.
+ * <p>Use these classes only on the thread that owns the cluster, unless a class documents otherwise.
  */
 @NullMarked
 package dev.pharos.server.embedded;
