@@ -4,7 +4,10 @@ import dev.pharos.wire.value.Bytes;
 import java.util.Collection;
 import java.util.List;
 
-/** An optimistic update gave up because other clients changed its keys before every attempt. Nothing was written. */
+/**
+ * Thrown when an optimistic update gives up because other clients changed its keys before every attempt. Nothing was
+ * written.
+ */
 public final class WriteConflictException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -15,7 +18,7 @@ public final class WriteConflictException extends RuntimeException {
         this.keys = List.copyOf(keys);
     }
 
-    /** The keys that others had written at the last attempt. */
+    /** Returns the keys that other clients had modified at the last attempt. */
     public List<Bytes> conflictingKeys() {
         return keys;
     }

@@ -8,21 +8,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /**
- * A distributed counter: a {@code long} that many programs change atomically. It starts at 0. The methods have the
- * names of Apache Curator's recipe, but they retry until they succeed, and return plain values.
+ * A distributed counter: a {@code long} that many processes update atomically. The initial value is 0. The methods have
+ * the same names as in Apache Curator's recipe, but they retry until they succeed, and return plain values.
  *
  * <pre>{@code
  * long ticket = DistributedAtomicLong.of(client, "app/tickets").increment();
  * }</pre>
  *
- * <p><b>Guarantee.</b> Each change is applied exactly once, even if servers fail or a response is lost, and no two
+ * <p><b>Guarantee.</b> Each update is applied exactly once, even if servers fail or a response is lost, and no two
  * calls of {@link #increment} return the same number.
  *
- * <p><b>Limits.</b> As for {@link DistributedAtomicValue}. With members of Pharos, the additions of all programs share
- * the syncs of the disk. With etcd, programs that count all the time take turns. Threads that share one object combine
- * their changes into one write in either case.
+ * <p><b>Limits.</b> The limits of {@link DistributedAtomicValue} apply. On a Pharos cluster, concurrent additions from
+ * all processes share disk syncs. On etcd, processes that update the counter continuously take turns. In both cases,
+ * the updates of threads that share one instance are batched into one write.
  *
- * <p>The key holds the number in decimal digits. Thread-safe.
+ * <p>The key stores the number in decimal digits. This class is thread-safe.
  */
 public final class DistributedAtomicLong {
     private final String key;
@@ -70,7 +70,7 @@ public final class DistributedAtomicLong {
         return value.addAsync(number, 0L, old -> Math.addExact(old, number));
     }
 
-    /** Adds one. No other call returns the same number. */
+    /** Adds one, and returns the new value. No other call returns the same number. */
     public long increment() {
         return add(1);
     }
@@ -85,7 +85,7 @@ public final class DistributedAtomicLong {
         return Futures.await(value.addAsync(-number, 0L, old -> Math.subtractExact(old, number)));
     }
 
-    /** Sets the counter if it has the expected value, and returns whether it had. */
+    /** Sets the counter if it has the expected value, and returns whether the counter was set. */
     public boolean compareAndSet(long expected, long newValue) {
         return value.setIf(current -> current.orElse(0L) == expected, newValue);
     }
@@ -105,7 +105,7 @@ public final class DistributedAtomicLong {
         value.delete();
     }
 
-    /** Reports the current value and then each later one, in order. */
+    /** Calls the listener with the current value and then with each later value, in order. */
     public Subscription addListener(LongConsumer listener) {
         return value.addListener(
                 current -> listener.accept(current.map(VersionedValue::value).orElse(0L)));

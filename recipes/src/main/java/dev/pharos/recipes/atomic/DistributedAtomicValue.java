@@ -37,22 +37,22 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value under one key that many programs read and change atomically.
+ * A value that is stored under one key, and that many processes read and update atomically.
  *
  * <pre>{@code
  * DistributedAtomicValue<String> title = DistributedAtomicValue.ofString(client, "app/title");
  * title.updateAndGet("", old -> old + "!");
  * }</pre>
  *
- * <p><b>Guarantee.</b> Reads and changes are linearizable. A change is applied exactly once, even if servers fail or a
+ * <p><b>Guarantee.</b> Reads and updates are linearizable. An update is applied exactly once, even if servers fail or a
  * response is lost ({@link RetryingCommitter}).
  *
- * <p><b>Limits.</b> {@link CallOutcomeUnknownException} says that nobody can find out any more whether a change was
- * applied; the same is true after an interruption. A change that keeps losing against others gets a turn of its own.
- * Clients that write the key without these recipes ignore turns, and if they change it before each of a hundred
- * attempts, the change fails with {@link WriteConflictException}.
+ * <p><b>Limits.</b> A {@link CallOutcomeUnknownException} means that it is no longer possible to determine whether an
+ * update was applied. The outcome is also unknown after an interrupt. An update that conflicts repeatedly is given a
+ * turn, during which other updates wait. Clients that write the key without these recipes do not wait. If such clients
+ * modify the key before each of 100 attempts, the update fails with {@link WriteConflictException}.
  *
- * <p>The key holds only the value, so any client can read and write it. Thread-safe.
+ * <p>The key contains only the value, so any client can read and write it. This class is thread-safe.
  */
 public final class DistributedAtomicValue<T> {
     private static final System.Logger LOG = System.getLogger(DistributedAtomicValue.class.getName());
@@ -63,10 +63,10 @@ public final class DistributedAtomicValue<T> {
     private final Function<Bytes, ? extends T> decoder;
 
     /**
-     * A value of any type.
+     * Creates an atomic value of any type.
      *
      * @param encoder encodes the value for the store
-     * @param decoder decodes it; whatever it throws is thrown to callers
+     * @param decoder decodes the stored bytes. Its exceptions are propagated to the caller
      */
     public DistributedAtomicValue(
             Client client, String key, Function<? super T, Bytes> encoder, Function<Bytes, ? extends T> decoder) {
@@ -91,9 +91,9 @@ public final class DistributedAtomicValue<T> {
     }
 
     /**
-     * Writes the value, unless somebody else has written or deleted it since.
+     * Writes the value, unless the key was written or deleted after the given revision.
      *
-     * @param revision revision of the current value, as returned by {@link #get}; 0 if there is none
+     * @param revision the revision of the current value, as returned by {@link #get}, or 0 if there is no value
      * @return whether the value was written
      */
     public boolean setIfRevision(long revision, T value) {
@@ -111,17 +111,17 @@ public final class DistributedAtomicValue<T> {
                         : CompletableFuture.completedFuture(false));
     }
 
-    /** Writes the value if the current one equals the expected one, and returns whether it did. */
+    /** Writes the value if the current value equals the expected value, and returns whether it was written. */
     public boolean compareAndSet(T expected, T value) {
         return setIf(Optional.of(expected)::equals, value);
     }
 
-    /** Writes the value if there is none, and returns whether it did so. */
+    /** Writes the value if the key does not exist, and returns whether the value was written. */
     public boolean initialize(T value) {
         return setIfRevision(0, value);
     }
 
-    /** Writes the value, whatever the current one is, even if that cannot be decoded. */
+    /** Writes the value unconditionally, even if the current value cannot be decoded. */
     public void forceSet(T value) {
         Optional<Bytes> bytes = Optional.of(encoder.apply(value));
         Futures.await(batcher.apply(old -> bytes));
@@ -138,26 +138,26 @@ public final class DistributedAtomicValue<T> {
     }
 
     /**
-     * Computes the new value from the old one. Concurrent changes through the same object are combined into one write,
-     * and others see only its result.
+     * Atomically replaces the value with the result of a function. Concurrent updates through the same instance are
+     * batched into one write, and other clients see only the final result of the batch.
      *
-     * @param initial the old value if there is none
-     * @param change must be fast, because other changes wait for it, and may be called several times. If it throws, the
-     *     caller gets the exception, and nothing is written.
+     * @param initial the value to pass to the function if the key does not exist
+     * @param change the function, which may be called several times. It must be fast, because other updates wait for
+     *     it. If the function throws, the exception is propagated to the caller, and nothing is written.
      * @return the new value
      */
     public T updateAndGet(T initial, UnaryOperator<T> change) {
         return Futures.await(updateAndGetAsync(initial, change));
     }
 
-    /** Asynchronous variant of {@link #updateAndGet}. A change that is cancelled before its turn isn't applied. */
+    /** Asynchronous variant of {@link #updateAndGet}. An update that is cancelled while queued is not applied. */
     public CompletableFuture<T> updateAndGetAsync(T initial, UnaryOperator<T> change) {
         return addAsync(0, initial, change);
     }
 
     /**
-     * Computes the new value from the old one, where empty means that there is no value: this can also delete the
-     * value, or change it only if it exists.
+     * Atomically replaces the value with the result of a function, where an empty {@code Optional} means that the key
+     * does not exist. The function can therefore also delete the value, or update the value only if it exists.
      *
      * @return the new value
      */
@@ -165,7 +165,7 @@ public final class DistributedAtomicValue<T> {
         return Futures.await(computeAsync(change));
     }
 
-    /** Asynchronous variant of {@link #compute}. A change that is cancelled before its turn isn't applied. */
+    /** Asynchronous variant of {@link #compute}. An update that is cancelled while queued is not applied. */
     public CompletableFuture<Optional<T>> computeAsync(UnaryOperator<Optional<T>> change) {
         CompletableFuture<Optional<Bytes>> updated =
                 batcher.apply(old -> change.apply(old.map(decoder)).map(encoder));
@@ -192,8 +192,8 @@ public final class DistributedAtomicValue<T> {
     }
 
     /**
-     * Reports the current value and then each later one, in order; empty after a deletion. If the servers end the
-     * watch, that is logged.
+     * Calls the listener with the current value and then with each later value, in order. A deletion is reported as an
+     * empty {@code Optional}. If the servers cancel the watch, a warning is logged and the calls stop.
      */
     public Subscription addListener(Consumer<Optional<VersionedValue<T>>> listener) {
         return watch(
@@ -234,10 +234,10 @@ public final class DistributedAtomicValue<T> {
     }
 
     /**
-     * Waits until the value matches a condition; empty stands for no value.
+     * Waits until the value matches a condition. The condition receives an empty {@code Optional} if there is no value.
      *
-     * @return false after the timeout
-     * @throws CallFailedException if no server answers within the timeout
+     * @return false if the timeout elapsed
+     * @throws CallFailedException if no server responds within the timeout
      */
     public boolean awaitValue(Predicate<Optional<VersionedValue<T>>> condition, Duration timeout)
             throws InterruptedException {
@@ -252,7 +252,7 @@ public final class DistributedAtomicValue<T> {
         }
     }
 
-    /** Completes with the first value that matches the condition, which may be the current one. */
+    /** Returns a future that completes with the first matching value, which may be the current value. */
     public CompletableFuture<Optional<VersionedValue<T>>> awaitValueAsync(
             Predicate<Optional<VersionedValue<T>>> condition) {
         CompletableFuture<Optional<VersionedValue<T>>> result = new CompletableFuture<>();

@@ -1,8 +1,8 @@
 /**
- * Values that many programs read and change: {@code DistributedAtomicValue} for any type, {@code DistributedAtomicLong}
- * for counters.
+ * Provides values that many processes read and update atomically: {@code DistributedAtomicValue} for any type, and
+ * {@code DistributedAtomicLong} for counters.
  *
- * <p>Threads: any thread may call. Listeners are called on callback threads, one call at a time.
+ * <p>The classes are thread-safe. Listeners are called on callback threads, one call at a time.
  */
 @NullMarked
 package dev.pharos.recipes.atomic;

@@ -23,20 +23,21 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A distributed barrier: programs wait at it while it is set. It works like Apache Curator's recipe of the same name.
- * To start together with a number of others, use a {@link DistributedDoubleBarrier}.
+ * A distributed barrier, which blocks waiting processes while it is set. It works like Apache Curator's recipe of the
+ * same name. To make a fixed number of processes start together, use a {@link DistributedDoubleBarrier}.
  *
  * <pre>{@code
- * DistributedBarrier.of(client, "app/migration").setBarrier(session);        // one program, before it starts its work
+ * DistributedBarrier.of(client, "app/migration").setBarrier(session);        // one process, before it starts its work
  * DistributedBarrier.of(client, "app/migration").waitOnBarrier(ONE_MINUTE); // all others
  * }</pre>
  *
- * <p><b>Guarantee.</b> A waiting program continues after the barrier was removed, even if it is set again right away.
+ * <p><b>Guarantee.</b> A waiting process continues after the barrier is removed, even if the barrier is set again
+ * immediately.
  *
- * <p><b>Limits.</b> Nobody owns the barrier: any program may remove it, and setting it again does nothing. If the
- * program that set it dies, it stays set, unless it was bound to a session.
+ * <p><b>Limits.</b> The barrier has no owner: any client may remove it, and setting it again has no effect. If the
+ * process that set the barrier crashes, the barrier stays set, unless it was bound to a session.
  *
- * <p>The barrier is set while its key exists, as with etcd's Go client. Thread-safe.
+ * <p>The barrier is set while its key exists, as with etcd's Go client. This class is thread-safe.
  */
 public final class DistributedBarrier {
     private static final Duration RETRY_TIME = Duration.ofSeconds(10);
@@ -65,7 +66,7 @@ public final class DistributedBarrier {
     /**
      * Sets the barrier until a client removes it or the lease of the session ends.
      *
-     * @throws SessionLostException if the session has no lease and gets none now
+     * @throws SessionLostException if the session has no lease and cannot obtain one now
      */
     public void setBarrier(Session session) {
         setBarrier(
@@ -94,10 +95,10 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Waits until the barrier isn't set.
+     * Waits until the barrier is removed. Does not wait for a barrier that is not set.
      *
-     * @return false after the timeout
-     * @throws CallFailedException if no server answers within the timeout
+     * @return false if the timeout elapsed
+     * @throws CallFailedException if no server responds within the timeout
      */
     public boolean waitOnBarrier(Duration timeout) throws InterruptedException {
         return holder.awaitValue(released(), timeout);

@@ -11,22 +11,22 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A count-down latch across programs, like {@link java.util.concurrent.CountDownLatch}: waiting programs continue when
- * the count reaches zero.
+ * A distributed version of {@link java.util.concurrent.CountDownLatch}: waiting processes continue when the count
+ * reaches zero.
  *
  * <pre>{@code
  * DistributedCountDownLatch done = DistributedCountDownLatch.of(client, "app/import");
- * done.trySetCount(3);      // one program; a second call changes nothing
+ * done.trySetCount(3);      // one process; a second call changes nothing
  * done.countDown();         // each of three others
- * done.await(ONE_HOUR);     // any program that waits for them
+ * done.await(ONE_HOUR);     // any process that waits for them
  * }</pre>
  *
- * <p><b>Guarantee.</b> Each call counts once, even if servers fail or a response is lost.
+ * <p><b>Guarantee.</b> Each call is counted once, even if servers fail or a response is lost.
  *
- * <p><b>Limits.</b> The latch counts calls, not programs: if a program dies before it has counted, another one has to
- * count for it.
+ * <p><b>Limits.</b> The latch counts calls, not processes. If a process crashes before it has counted down, another
+ * process has to count down in its place.
  *
- * <p>The key holds the count in decimal digits, until it is deleted. Thread-safe.
+ * <p>The key stores the count in decimal digits until the latch is deleted. This class is thread-safe.
  */
 public final class DistributedCountDownLatch {
     private final String key;
@@ -43,9 +43,9 @@ public final class DistributedCountDownLatch {
     }
 
     /**
-     * Sets the count, if it isn't set.
+     * Sets the count, unless a count is already set.
      *
-     * @return false if the count was set before; nothing changes then, even if it has reached zero
+     * @return false if a count was already set. That count remains unchanged, even if it has reached zero
      */
     public boolean trySetCount(long count) {
         if (count < 1) {
@@ -55,7 +55,7 @@ public final class DistributedCountDownLatch {
     }
 
     /**
-     * Decrements the count. At zero it does nothing.
+     * Decrements the count. Has no effect if the count is already zero.
      *
      * @return the remaining count
      * @throws IllegalStateException if the count isn't set
@@ -74,16 +74,16 @@ public final class DistributedCountDownLatch {
         return Futures.propagateCancellation(counted, counted.thenApply(Optional::orElseThrow));
     }
 
-    /** The remaining count; empty if it isn't set. */
+    /** Returns the remaining count, or an empty {@code Optional} if the count is not set. */
     public Optional<Long> count() {
         return remaining.get().map(VersionedValue::value);
     }
 
     /**
-     * Waits until the count is zero, and before that until it is set.
+     * Waits until the count has been set and has reached zero.
      *
-     * @return false after the timeout
-     * @throws CallFailedException if no server answers within the timeout
+     * @return false if the timeout elapsed
+     * @throws CallFailedException if no server responds within the timeout
      */
     public boolean await(Duration timeout) throws InterruptedException {
         return remaining.awaitValue(DistributedCountDownLatch::isZero, timeout);
@@ -99,7 +99,7 @@ public final class DistributedCountDownLatch {
         return remaining.isPresent() && remaining.get().value() == 0;
     }
 
-    /** Deletes the count, so that the name can be used again. Programs that still wait then wait for the next count. */
+    /** Deletes the count, so that the name can be reused. Processes that are still waiting wait for the next count. */
     public void delete() {
         remaining.delete();
     }

@@ -24,8 +24,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A distributed double barrier: a group of programs starts and ends together. {@code enter} returns when the group is
- * complete, and {@code leave} when all have left. It works like Apache Curator's recipe of the same name.
+ * A distributed double barrier, which lets a group of processes start and finish together. {@code enter} returns when
+ * the group is complete, and {@code leave} returns when all participants have left. It works like Apache Curator's
+ * recipe of the same name.
  *
  * <pre>{@code
  * DistributedDoubleBarrier step = DistributedDoubleBarrier.of(session, "app/step", 5);
@@ -35,14 +36,15 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p><b>Guarantee.</b> When {@code enter} succeeds, exactly as many participants as agreed were there at one moment. A
- * participant that comes while a group is inside waits for the next group.
+ * <p><b>Guarantee.</b> When {@code enter} succeeds, exactly the agreed number of participants were present at the same
+ * moment. A participant that arrives while a group is inside waits for the next group.
  *
- * <p><b>Limits.</b> Participants are bound to their sessions. One that dies counts as gone about one TTL after its last
- * renewal: the others continue without it, and don't wait for it when they leave. All must use the same size.
+ * <p><b>Limits.</b> Participants are bound to their sessions. A participant that crashes is removed about one TTL after
+ * its last lease renewal. The other participants continue without it, and do not wait for it when they leave. All
+ * participants must use the same group size.
  *
- * <p>Go programs may take part through etcd's recipe; they get an error where this one waits for the next group. Each
- * object is one participant. Thread-safe.
+ * <p>Go applications can participate through etcd's recipe, which returns an error where this class waits for the next
+ * group. Each instance represents one participant. This class is thread-safe.
  */
 public final class DistributedDoubleBarrier {
     private final BarrierGroup group;
@@ -73,11 +75,11 @@ public final class DistributedDoubleBarrier {
     }
 
     /**
-     * Waits until the group is complete.
+     * Enters the barrier, and waits until the group is complete.
      *
-     * @return false after the timeout; this participant has left again then
-     * @throws SessionLostException if the session gets no lease within the timeout, or loses it meanwhile
-     * @throws CallFailedException if no server answers within the timeout
+     * @return false if the timeout elapsed, in which case this participant has left the barrier again
+     * @throws SessionLostException if the session obtains no lease within the timeout, or loses its lease while waiting
+     * @throws CallFailedException if no server responds within the timeout
      */
     public boolean enter(Duration timeout) throws InterruptedException {
         long nanos = Timeouts.toNanos(timeout);
@@ -156,10 +158,10 @@ public final class DistributedDoubleBarrier {
     }
 
     /**
-     * Waits until all participants have left.
+     * Leaves the barrier, and waits until all participants have left.
      *
-     * @return false after the timeout; this participant has left in any case
-     * @throws IllegalStateException if this participant isn't inside
+     * @return false if the timeout elapsed. This participant has left in either case
+     * @throws IllegalStateException if this participant is not inside the barrier
      */
     public boolean leave(Duration timeout) throws InterruptedException {
         boolean haveAllLeft = Timeouts.await(timeout, this::leaveAsync);

@@ -1,6 +1,7 @@
 /**
- * Recipes for programs that wait for each other: {@code DistributedBarrier}, {@code DistributedDoubleBarrier}, where a
- * group starts and ends together, and {@code DistributedCountDownLatch}.
+ * Provides recipes that let processes wait for each other: {@code DistributedBarrier},
+ * {@code DistributedCountDownLatch} and {@code DistributedDoubleBarrier}. A participant of a double barrier has the
+ * following states:
  *
  * <pre>
  *   outside --enter--&gt; waiting --group is complete--&gt; inside --leave, all have left--&gt; outside
@@ -8,7 +9,7 @@
  *                         +--gave up, session lost--&gt; outside
  * </pre>
  *
- * <p>Threads: any thread may call. Asynchronous waiting uses no thread.
+ * <p>The classes are thread-safe. Asynchronous waiting does not occupy a thread.
  */
 @NullMarked
 package dev.pharos.recipes.barrier;

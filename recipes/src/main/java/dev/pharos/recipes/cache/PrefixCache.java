@@ -42,15 +42,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local copy of all keys with a prefix, kept up to date by a watch. Reads need no request, and work while the cluster
- * is unreachable.
+ * A local copy of all keys with a given prefix, kept up to date by a watch. Reads are served from memory, so they also
+ * work while the cluster is unreachable.
  *
  * <p><b>Guarantee.</b> Each {@link PrefixSnapshot} has the contents of the store at its revision. Snapshots only move
- * forward, and listeners get every update from one to the next.
+ * forward, and listeners receive every update from one snapshot to the next.
  *
- * <p><b>Limit.</b> The newest snapshot may be older than the store. {@link #age} returns its age, and
- * {@link #sync} waits for everything that was written before the call. After a long interruption, several changes may
- * arrive as one update.
+ * <p><b>Limit.</b> The latest snapshot may be stale. {@link #age} returns its age, and {@link #sync} waits until the
+ * cache contains everything that was written before the call. After a long disconnection, several changes may arrive as
+ * one update.
  *
  * <p><b>Design.</b> Snapshots are persistent maps that share their unchanged parts, so an update copies little and a
  * reader needs only one volatile field.
@@ -60,11 +60,12 @@ import org.jspecify.annotations.Nullable;
  *                        (old)                             (each of one revision, immutable)
  * </pre>
  *
- * <p>An update replaces the snapshot and queues the calls of the listeners under the cache's monitor, so they get the
- * updates in order, one at a time, on callback threads. A quiet watch looks like a broken one, so the cache regularly
- * has its revision confirmed; that is what {@link #age} measures.
+ * <p>An update replaces the snapshot and queues the listener calls under the cache's monitor. Listeners therefore
+ * receive the updates in order, one at a time, on callback threads. An idle watch cannot be distinguished from a broken
+ * watch, so the cache periodically asks the cluster to confirm its revision. {@link #age} measures the time since that
+ * confirmation.
  *
- * <p>Thread-safe. Reads take no lock.
+ * <p>This class is thread-safe. Reads take no lock.
  */
 public final class PrefixCache implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PrefixCache.class.getName());
@@ -372,7 +373,7 @@ public final class PrefixCache implements AutoCloseable {
                 .execute(this::reload);
     }
 
-    /** Returns why the servers refuse to send the keys, such as a missing permission; empty if they don't. */
+    /** Returns the reason, such as a missing permission, if the servers currently reject the cache's requests. */
     public Optional<String> refusal() {
         return refusal.map(Throwable::getMessage);
     }
@@ -383,8 +384,9 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Opens a cache that starts with the snapshot in a file, and keeps the file up to date: for programs that must
-     * start while the cluster is unreachable. The directory must exist, and each cache needs its own file.
+     * Opens a cache that starts with the snapshot stored in a file, and keeps that file up to date. Use this method if
+     * the application must be able to start while the cluster is unreachable. The directory of the file must exist, and
+     * each cache needs its own file.
      */
     public static PrefixCache open(Client client, String prefix, Path file) {
         return new PrefixCache(client, prefix, Optional.of(new CacheFile(file, client)), null);
@@ -401,7 +403,7 @@ public final class PrefixCache implements AutoCloseable {
         return new PrefixCache(client, prefix, file.map(path -> new CacheFile(path, client)), admission);
     }
 
-    /** The newest snapshot. Until the cache is ready, it is empty or comes from the file. */
+    /** Returns the latest snapshot. Until the cache is ready, the snapshot is empty or comes from the file. */
     public PrefixSnapshot snapshot() {
         return snapshot;
     }
@@ -412,8 +414,9 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Completes when the current state was received for the first time, and listeners have been called with it. Cancel
-     * the future if you give up waiting: until then, the cache keeps it in memory. To poll, use {@link #isReady}.
+     * Returns a future that completes when the cache has received its initial state from the cluster and has called the
+     * listeners with that state. Cancel the future if you stop waiting, because the cache keeps pending futures in
+     * memory. To poll, use {@link #isReady}.
      */
     @SuppressWarnings("CollectionUndefinedEquality") // Waiters are compared by identity.
     public CompletableFuture<PrefixSnapshot> ready() {
@@ -434,7 +437,10 @@ public final class PrefixCache implements AutoCloseable {
         }
     }
 
-    /** Whether the future of {@link #ready} is done: the current state was received, or the cache was closed before. */
+    /**
+     * Returns whether the future of {@link #ready} is done, which means that the cache has either received its initial
+     * state or been closed.
+     */
     public boolean isReady() {
         return ready.isDone();
     }
@@ -479,8 +485,8 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Calls the listener with the newest snapshot, as an update from an empty one, and with each later update, one call
-     * at a time.
+     * Adds a listener. The first call delivers the latest snapshot as an update from an empty snapshot. The listener
+     * then receives each later update, one call at a time.
      */
     public synchronized Subscription addListener(Consumer<CacheUpdate> listener) {
         CacheUpdate first = CacheUpdate.between(PrefixSnapshot.EMPTY, snapshot);
@@ -490,8 +496,8 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Adds a listener, and returns the current state at once, for callers that keep their own state. The listener gets
-     * each later update, one call at a time, until the cache is closed.
+     * Adds a listener, and immediately returns the current state, for callers that maintain their own state. The
+     * listener receives each later update, one call at a time, until the cache is closed.
      */
     public synchronized InitialState addListenerAndGetState(Consumer<CacheUpdate> listener) {
         listeners.add(listener);
@@ -500,10 +506,10 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * The updates so far.
+     * The state of the cache when a listener was added, expressed as two updates.
      *
-     * @param inherited from an empty snapshot to that of the file, if there was one
-     * @param since from there to the newest snapshot
+     * @param inherited the update from an empty snapshot to the snapshot from the file, if there was a file
+     * @param since the update from the result of {@code inherited} to the latest snapshot
      */
     public record InitialState(CacheUpdate inherited, CacheUpdate since) {}
 

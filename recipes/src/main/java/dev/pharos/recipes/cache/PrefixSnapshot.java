@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import org.pcollections.TreePMap;
 
-/** All keys with a prefix at one revision. Immutable; successive snapshots share their unchanged parts. */
+/**
+ * An immutable view of all keys with a given prefix at one revision. Successive snapshots share their unchanged parts.
+ */
 public final class PrefixSnapshot {
     static final PrefixSnapshot EMPTY = new PrefixSnapshot(0, TreePMap.empty());
 
@@ -41,7 +43,7 @@ public final class PrefixSnapshot {
         return new PrefixSnapshot(newRevision, event.isPut() ? pairs.plus(key, event.keyValue()) : pairs.minus(key));
     }
 
-    /** The revision of the store; 0 before anything was received. */
+    /** Returns the store revision of this snapshot, or 0 if the cache has not received anything yet. */
     public long revision() {
         return revision;
     }
@@ -58,12 +60,12 @@ public final class PrefixSnapshot {
         return Optional.ofNullable(pairs.get(key));
     }
 
-    /** All key-value pairs, in the order of their keys. */
+    /** Returns all key-value pairs, sorted by key. */
     public Collection<KeyValue> keyValues() {
         return pairs.values();
     }
 
-    /** The key-value pairs whose keys start with this prefix, in the order of their keys. */
+    /** Returns the key-value pairs whose keys start with the given prefix, sorted by key. */
     public Collection<KeyValue> withPrefix(String prefix) {
         Bytes first = Bytes.fromUtf8(prefix);
         return pairs.tailMap(first).values().stream()

@@ -10,10 +10,11 @@ import java.util.function.BooleanSupplier;
  * The options of a {@link SharedConfig}.
  *
  * @param prefix the prefix of the keys; {@code config/} by default
- * @param profiles whose files override the others, a later one an earlier one
- * @param cacheDirectory where the last good copy is kept; {@code ~/.pharos/config} by default
- * @param timeout how long the start waits for servers that are slow to answer; 30 seconds by default
- * @param health whether the program works. It is asked every second while the program is a canary
+ * @param profiles the active profiles. The files of a profile override the general files, and a later profile overrides
+ *     an earlier profile
+ * @param cacheDirectory the directory for the last valid configuration; {@code ~/.pharos/config} by default
+ * @param timeout how long to wait for slow servers at startup; 30 seconds by default
+ * @param health the health check of the application, which is called every second while this instance is a canary
  */
 public record ConfigOptions(
         String prefix, List<String> profiles, Optional<Path> cacheDirectory, Duration timeout, BooleanSupplier health) {

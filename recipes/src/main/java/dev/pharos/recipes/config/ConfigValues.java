@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The properties of a configuration, with names such as {@code db.pool.size}. A getter throws an {@link
- * IllegalArgumentException} that names the key if the value has the wrong type. Immutable.
+ * The immutable properties of a configuration, with names such as {@code db.pool.size}. If a value has the wrong type,
+ * the getter throws an {@link IllegalArgumentException} that names the key.
  */
 public final class ConfigValues {
     private static final Pattern GROUP = Pattern.compile("\\(([^()]*)\\)");
@@ -88,7 +88,7 @@ public final class ConfigValues {
         return Collections.unmodifiableMap(values);
     }
 
-    /** Returns a property that must be set. */
+    /** Returns a required property. Throws an {@code IllegalArgumentException} if the property is not set. */
     public String getString(String name) {
         return get(name, text -> text)
                 .orElseThrow(() -> new InvalidConfigException(name, "no key sets this property", null));
@@ -124,7 +124,7 @@ public final class ConfigValues {
         return get(name, "a duration such as 30s", GoDuration::parse).orElse(fallback);
     }
 
-    /** Returns the elements of a list, or the parts of a value between its commas; none if it isn't set. */
+    /** Returns the elements of a list or of a comma-separated value. The list is empty if the property is not set. */
     public List<String> getList(String name) {
         List<String> elements = new ArrayList<>();
         while (values.containsKey(name + "[" + elements.size() + "]")) {
@@ -138,7 +138,10 @@ public final class ConfigValues {
                 : List.copyOf(elements);
     }
 
-    /** Returns a property of any type, such as {@code get("db.url", URI::create)}. The parser may throw. */
+    /**
+     * Returns a property converted by a parser, as in {@code get("db.url", URI::create)}. The parser may throw an
+     * exception to reject the value.
+     */
     public <T> Optional<T> get(String name, Function<String, T> parser) {
         try {
             return Optional.ofNullable(values.get(name)).map(parser);

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The shared configuration of an application, as a value of your own type that follows the cluster.
+ * The shared configuration of an application, bound to a type of your own and updated when the keys change.
  *
  * <pre>{@code
  * record Shipping(int days, Duration timeout) {}
@@ -28,18 +28,19 @@ import java.util.function.Function;
  * int days = config.get().days();
  * }</pre>
  *
- * <p>It reads the keys that the Spring starter reads, such as {@code config/application.yml}, {@code config/orders.yml}
- * and {@code config/orders/shipping/days}, and takes part in {@code pharos config status} and canaries.
+ * <p>This class reads the same keys as the Spring starter, such as {@code config/application.yml},
+ * {@code config/orders.yml} and {@code config/orders/shipping/days}. The application appears in
+ * {@code pharos config status} and takes part in canary rollouts.
  *
- * <p><b>Guarantee.</b> The value is made from the keys of one moment. A change that can't be parsed, or for which your
- * function throws, is refused as a whole and logged. The last good configuration is kept on disk, and a start uses it
- * while the cluster is unreachable or has an invalid one.
+ * <p><b>Guarantee.</b> The value is built from a consistent snapshot of the keys. If a change cannot be parsed, or your
+ * binder function throws, the whole change is rejected and logged. The last valid configuration is kept on disk. That
+ * copy is used at startup if the cluster is unreachable or its configuration is invalid.
  *
- * <p><b>Limit.</b> Changes that follow each other quickly may arrive as one.
+ * <p><b>Limit.</b> Changes in quick succession may arrive as one change.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  *
- * @param <T> what the application makes of the properties
+ * @param <T> the type to which the application binds the properties
  */
 public final class SharedConfig<T> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SharedConfig.class.getName());
@@ -59,11 +60,11 @@ public final class SharedConfig<T> implements AutoCloseable {
     }
 
     /**
-     * Reads the configuration of an application, and follows it.
+     * Reads the configuration of an application, and watches it for changes.
      *
-     * @param binder makes the value, and throws to refuse the properties. It should have no other effect
-     * @throws dev.pharos.client.model.CallFailedException if the cluster can't be read, and there is no copy
-     * @throws IllegalArgumentException if the configuration is invalid, and there is no copy
+     * @param binder builds the value from the properties, or throws to reject them. It should have no side effects
+     * @throws dev.pharos.client.model.CallFailedException if the cluster can't be read, and there is no local copy
+     * @throws IllegalArgumentException if the configuration is invalid, and there is no local copy
      */
     public static <T> SharedConfig<T> open(
             Client client, String application, ConfigOptions options, Function<ConfigValues, T> binder) {
@@ -142,18 +143,23 @@ public final class SharedConfig<T> implements AutoCloseable {
         return value;
     }
 
-    /** Calls the listener with each later value that differs, one call at a time. The next change waits for it. */
+    /**
+     * Calls the listener whenever the value changes, one call at a time. The next change is not applied until the
+     * listener returns.
+     */
     public Subscription addListener(Consumer<? super T> listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
 
-    /** Returns why the value isn't that of the cluster: a change was refused, or the cluster couldn't be read. */
+    /**
+     * Returns the reason if the value is out of date because a change was rejected or the cluster could not be read.
+     */
     public Optional<String> problem() {
         return follower.problem();
     }
 
-    /** Stops following. The last value can still be read. */
+    /** Stops watching for changes. The last value can still be read. */
     @Override
     public void close() {
         follower.close();

@@ -35,7 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Leader election. The candidate that came first leads, as long as its session lives.
+ * A leader election. The earliest candidate is the leader, for as long as its session is alive.
  *
  * <pre>{@code
  * Election election = Election.of(session, "app/leader");
@@ -44,16 +44,17 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p><b>Guarantee.</b> The cluster has at most one leader at a time, and terms grow. Transactions with
- * {@link Leadership#guard} are applied only while the leader leads. While {@link Leadership#isHeld}, no other candidate
- * is elected, unless the lease is revoked or the key deleted by hand.
+ * <p><b>Guarantee.</b> The cluster has at most one leader at a time, and terms increase. Transactions with
+ * {@link Leadership#guard} are applied only while the leadership lasts. While {@link Leadership#isHeld} returns true,
+ * no other candidate is elected, unless the lease is revoked or the key is deleted manually.
  *
- * <p><b>Limits.</b> A leader whose program was paused may not notice the loss, and continue for a moment. Requests that
- * it sends outside the store must carry the {@link Leadership#term}, and be rejected there if a greater term was seen.
- * A dead leader is replaced when its lease ends, one TTL after the last renewal.
+ * <p><b>Limits.</b> A leader whose process was paused may not notice that it has lost the leadership, and may continue
+ * for a moment. Requests to external systems must therefore carry the {@link Leadership#term}, and those systems must
+ * reject a request if they have seen a greater term. A leader that crashes is replaced when its lease expires, one TTL
+ * after the last renewal.
  *
- * <p>The keys are those of etcd's Go client, of {@code etcdctl elect} and of the election service of the servers; all
- * of them compete in the same election. Thread-safe.
+ * <p>This class uses the same keys as etcd's Go client, {@code etcdctl elect} and the election service of the servers,
+ * so all their candidates compete in the same election. This class is thread-safe.
  */
 public final class Election {
     private static final Duration MAX_DELAY = Duration.ofSeconds(1);
@@ -70,16 +71,17 @@ public final class Election {
         this.safetyMargin = safetyMargin;
     }
 
-    /** The election with this name. Elections such as {@code app} and {@code app/shard-1} are independent. */
+    /** Returns the election with this name. Elections such as {@code app} and {@code app/shard-1} are independent. */
     public static Election of(Session session, String name) {
         return new Election(session, name, ContenderQueue.of(session, name), Duration.ZERO);
     }
 
     /**
-     * Returns this election with a safety margin: a leadership counts as lost this long before its lease ends. The
-     * leader has this time to stop before another candidate is elected.
+     * Returns a copy of this election with a safety margin. A leadership is considered lost this long before its lease
+     * expires, which gives the leader time to stop before another candidate is elected.
      *
-     * @param time at most half of the session's TTL, because leases are renewed every third of it
+     * @param time the margin. It may be at most half of the session's TTL, because leases are renewed every third of
+     *     the TTL
      */
     public Election withSafetyMargin(Duration time) {
         if (time.isNegative() || time.multipliedBy(2).compareTo(session.ttl()) > 0) {
@@ -94,12 +96,13 @@ public final class Election {
     }
 
     /**
-     * Campaigns until elected. The time limits the wait for other leaders, and not the requests to the cluster.
+     * Campaigns until this candidate is elected or the timeout elapses. The timeout limits the wait for other leaders,
+     * but not the requests to the cluster.
      *
-     * @param value what others see of this candidate, such as its address
-     * @return empty if others led until the timeout; this candidate has left the election then
-     * @throws SessionLostException if the session has ended, or gets no lease within the timeout
-     * @throws CallFailedException if the servers refuse, or none answers within the timeout
+     * @param value the value that this candidate publishes, such as its address
+     * @return empty if other candidates led until the timeout, in which case this candidate has left the election
+     * @throws SessionLostException if the session has ended, or obtains no lease within the timeout
+     * @throws CallFailedException if the servers reject the request, or no server responds within the timeout
      */
     public Optional<Leadership> campaign(String value, Duration time) throws InterruptedException {
         try {
@@ -181,14 +184,15 @@ public final class Election {
         return queue.first().thenApply(first -> first.map(Candidate::of));
     }
 
-    /** All candidates, in the order in which they are elected. */
+    /** Returns all candidates, in the order in which they will be elected. */
     public List<Candidate> candidates() {
         return Futures.await(queue.contenders()).stream().map(Candidate::of).toList();
     }
 
     /**
-     * Reports the current leader, then each later leader and each value that a leader proclaims, in order; empty while
-     * there is none. Leaders are skipped if the history was compacted before they could be reported.
+     * Calls the listener, in order, with the current leader, each later leader and each value that a leader proclaims.
+     * The listener receives an empty {@code Optional} when there is no leader. Leaders are skipped if the history was
+     * compacted before they could be reported.
      */
     public Subscription observe(Consumer<Optional<Candidate>> listener) {
         WatchOptions all = WatchOptions.prefix(queue.prefix()).withInitialState();

@@ -20,8 +20,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads from its election until it is closed or the leadership is lost; then it campaigns again. It works like Apache
- * Curator's recipe of the same name. For work that ends the leadership by returning, use a {@link LeaderSelector}.
+ * Campaigns in the background and, once elected, keeps the leadership until the latch is closed. If the leadership is
+ * lost, the latch campaigns again. It works like Apache Curator's recipe of the same name. If the leadership should end
+ * when a task returns, use a {@link LeaderSelector}.
  *
  * <pre>{@code
  * try (LeaderLatch latch = LeaderLatch.of(Election.of(session, "app/leader"), "10.0.0.7:80")) {
@@ -33,22 +34,22 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p><b>Guarantee.</b> While {@link #hasLeadership} is true, no other candidate is elected, unless the lease is revoked
- * or the key deleted by hand. Listeners are called after a loss before another candidate can lead; they have a
- * hundredth of the TTL, plus the safety margin of the election, to stop.
+ * <p><b>Guarantee.</b> While {@link #hasLeadership} returns true, no other candidate is elected, unless the lease is
+ * revoked or the key is deleted manually. After a loss, listeners are called before another candidate can become the
+ * leader. They have 1/100 of the TTL, plus the safety margin of the election, to stop their work.
  *
- * <p><b>Limits.</b> A program that is paused learns of the loss late, and may continue for a moment while another one
- * leads. So guard its writes ({@link Leadership#guard}). With a session of {@link Session#open}, the latch ends when
- * the first lease is lost.
+ * <p><b>Limits.</b> A paused process learns of the loss late, and may continue for a moment while another process is
+ * the leader. Therefore, protect writes with {@link Leadership#guard}. With a session from {@link Session#open}, the
+ * latch ends when the first lease is lost.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class LeaderLatch implements AutoCloseable {
-    /** What listeners are told when a leading latch is closed. */
+    /** Determines whether listeners are notified when a latch is closed while it has the leadership. */
     public enum CloseMode {
-        /** Nothing: the program closes the latch itself, and has stopped the work before. */
+        /** Listeners are not notified. The application stops its work before it closes the latch. */
         SILENT,
-        /** {@link LeaderLatchListener#notLeader}. The next candidate can lead when the listeners have returned. */
+        /** {@link LeaderLatchListener#notLeader} is called. The next candidate can lead after the listeners return. */
         NOTIFY_LEADER
     }
 
@@ -84,20 +85,20 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Creates a latch. It does nothing before {@link #start}, and tells listeners nothing when it is closed.
+     * Creates a latch that does not notify its listeners when it is closed. Call {@link #start} to begin campaigning.
      *
-     * @param id what others see of this candidate, such as its address
+     * @param id the value that this candidate publishes, such as its address
      */
     public static LeaderLatch of(Election election, String id) {
         return of(election, id, CloseMode.SILENT);
     }
 
     /**
-     * Creates a latch. It does nothing before {@link #start}.
+     * Creates a latch. Call {@link #start} to begin campaigning.
      *
-     * @param id what others see of this candidate, such as its address
-     * @param closeMode what {@link #close()} tells listeners: with {@link CloseMode#NOTIFY_LEADER}, their work ends
-     *     before another candidate leads
+     * @param id the value that this candidate publishes, such as its address
+     * @param closeMode whether {@link #close()} notifies the listeners. With {@link CloseMode#NOTIFY_LEADER}, they can
+     *     stop their work before another candidate becomes the leader
      */
     public static LeaderLatch of(Election election, String id, CloseMode closeMode) {
         return new LeaderLatch(election, id, closeMode);
@@ -114,7 +115,7 @@ public final class LeaderLatch implements AutoCloseable {
         }
     }
 
-    /** Calls the listener at each change from now on, and at once if this program leads. */
+    /** Calls the listener whenever this latch gains or loses the leadership, and immediately if it is the leader. */
     public synchronized Subscription addListener(LeaderLatchListener listener) {
         listeners.add(listener);
         if (hasLeadership()) {
@@ -123,12 +124,12 @@ public final class LeaderLatch implements AutoCloseable {
         return () -> listeners.remove(listener);
     }
 
-    /** What others see of this candidate. */
+    /** Returns the value that this candidate publishes. */
     public String getId() {
         return campaign.id();
     }
 
-    /** Asks the cluster for the current leader; empty if there is no candidate. */
+    /** Reads the current leader from the cluster. The result is empty if there is no candidate. */
     public Optional<Candidate> getLeader() {
         return campaign.election().leader();
     }
@@ -138,12 +139,12 @@ public final class LeaderLatch implements AutoCloseable {
         return campaign.election().candidates();
     }
 
-    /** Whether this program certainly leads. Makes no request. */
+    /** Returns whether this latch is known to be the leader. Sends no request. */
     public boolean hasLeadership() {
         return leadership().isPresent();
     }
 
-    /** The current leadership, whose guard protects writes; empty if this program doesn't lead. */
+    /** Returns the current leadership, whose guard protects writes, or empty if this latch is not the leader. */
     public Optional<Leadership> leadership() {
         CompletableFuture<Leadership> future = currentFuture();
         return future.isDone() && !future.isCompletedExceptionally()
@@ -156,9 +157,9 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Waits until this program leads. The leadership may be lost again when this returns.
+     * Waits until this latch is the leader. The leadership may already be lost again when this method returns.
      *
-     * @throws IllegalStateException if the latch is closed, before or meanwhile
+     * @throws IllegalStateException if the latch is closed before or during the call
      * @throws SessionLostException if the session has ended
      */
     public void await() throws InterruptedException {
@@ -166,10 +167,10 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Waits until this program leads, at most until the timeout.
+     * Waits until this latch is the leader or the timeout elapses.
      *
-     * @return false if others led until the timeout
-     * @throws CallFailedException if no server answers within the timeout
+     * @return false if other candidates led until the timeout
+     * @throws CallFailedException if no server responds within the timeout
      */
     public boolean await(Duration time) throws InterruptedException {
         boolean leads = Timeouts.await(time, () -> currentFuture().copy());
@@ -179,12 +180,17 @@ public final class LeaderLatch implements AutoCloseable {
         return leads;
     }
 
-    /** Ends the leadership, if this program leads, and campaigns again behind all other candidates. Doesn't wait. */
+    /**
+     * Gives up the leadership, if this latch has it, and campaigns again behind all other candidates. Does not block.
+     */
     public void resign() {
         endLeadership(Leadership::resignAsync);
     }
 
-    /** Ends the leadership in favour of this candidate, if {@link Leadership#transferTo} can do that. Doesn't wait. */
+    /**
+     * Gives up the leadership and, if {@link Leadership#transferTo} succeeds, passes it to the given candidate. Does
+     * not block.
+     */
     public void transferTo(Candidate successor) {
         endLeadership(leadership -> leadership.transferToAsync(successor).thenAccept(done -> {}));
     }
@@ -254,8 +260,8 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Ends the campaign or the leadership. Waits until the next candidate can lead, but at most 5 seconds, and not at
-     * all on a thread that calls a listener. Idempotent.
+     * Leaves the election, and gives up the leadership if this latch has it. Waits up to 5 seconds until the next
+     * candidate can lead. A call from a listener does not wait. This method is idempotent.
      */
     public void close(CloseMode mode) {
         CompletableFuture<Resignation> requested;

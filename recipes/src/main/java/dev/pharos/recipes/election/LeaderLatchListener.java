@@ -1,13 +1,13 @@
 package dev.pharos.recipes.election;
 
 /**
- * Listener of a {@link LeaderLatch}. One call is made at a time, on callback threads. It should return soon, because
- * the next call waits for it.
+ * A listener of a {@link LeaderLatch}. Its methods are called on callback threads, one call at a time. They should
+ * return quickly, because each call delays the next.
  */
 public interface LeaderLatchListener {
-    /** This program leads. The leadership may be lost again by the time of this call. */
+    /** Called when the latch has become the leader. The leadership may already be lost again at this point. */
     void isLeader();
 
-    /** This program doesn't lead any more. */
+    /** Called when the latch is no longer the leader. */
     void notLeader();
 }

@@ -10,8 +10,9 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a listener when this program is elected. The leadership ends when the listener returns. It works like Apache
- * Curator's recipe of the same name. For a leadership that lasts until it is closed, use a {@link LeaderLatch}.
+ * Campaigns in the background, and calls a listener when elected. The leadership ends when the listener returns. This
+ * class works like Apache Curator's recipe of the same name. For a leadership that lasts until it is closed, use a
+ * {@link LeaderLatch}.
  *
  * <pre>{@code
  * Election election = Election.of(session, "app/leader");
@@ -22,15 +23,16 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p><b>Guarantee.</b> The next candidate is elected after the listener has returned. When the leadership is lost, the
- * thread of the listener is interrupted before another candidate can lead; it has a hundredth of the TTL, plus the
- * safety margin of the election, to stop.
+ * <p><b>Guarantee.</b> The next candidate is elected after the listener has returned. If the leadership is lost, the
+ * listener's thread is interrupted before another candidate can become the leader. The listener has 1/100 of the TTL,
+ * plus the safety margin of the election, to stop.
  *
- * <p><b>Limits.</b> A program that is paused is interrupted late, and may continue for a moment while another one
- * leads. So guard its writes ({@link Leadership#guard}). The same is true if the lease is revoked or the key deleted by
- * hand. With a session of {@link Session#open}, the selector ends when the first lease is lost.
+ * <p><b>Limits.</b> In a paused process, the listener is interrupted late, and may continue for a moment while another
+ * process is the leader. The same can happen if the lease is revoked or the key is deleted manually. Therefore, protect
+ * writes with {@link Leadership#guard}. With a session from {@link Session#open}, the selector ends when the first
+ * lease is lost.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class LeaderSelector implements AutoCloseable {
     private final LeaderSelectorListener listener;
@@ -48,15 +50,15 @@ public final class LeaderSelector implements AutoCloseable {
     }
 
     /**
-     * Creates a selector. It does nothing before {@link #start}.
+     * Creates a selector. Call {@link #start} to begin campaigning.
      *
-     * @param id what others see of this candidate, such as its address
+     * @param id the value that this candidate publishes, such as its address
      */
     public static LeaderSelector of(Election election, String id, LeaderSelectorListener listener) {
         return new LeaderSelector(election, id, listener);
     }
 
-    /** Campaigns again after each leadership. Without this, it campaigns once for each {@link #requeue}. */
+    /** Makes the selector campaign again after each leadership. By default, it does so only on {@link #requeue}. */
     public void autoRequeue() {
         autoRequeue = true;
     }
@@ -79,7 +81,7 @@ public final class LeaderSelector implements AutoCloseable {
     /**
      * Campaigns again after a leadership, behind all other candidates.
      *
-     * @return false if it campaigns or leads already; nothing happens then
+     * @return false if the selector is already campaigning or leading, in which case the call has no effect
      * @throws IllegalStateException if the selector wasn't started, or is closed
      */
     public boolean requeue() {
@@ -91,12 +93,12 @@ public final class LeaderSelector implements AutoCloseable {
         return campaign.start();
     }
 
-    /** What others see of this candidate. */
+    /** Returns the value that this candidate publishes. */
     public String getId() {
         return campaign.id();
     }
 
-    /** Asks the cluster for the current leader; empty if there is no candidate. */
+    /** Reads the current leader from the cluster. The result is empty if there is no candidate. */
     public Optional<Candidate> getLeader() {
         return campaign.election().leader();
     }
@@ -106,7 +108,7 @@ public final class LeaderSelector implements AutoCloseable {
         return campaign.election().candidates();
     }
 
-    /** Whether this program certainly leads. */
+    /** Returns whether this selector is known to be the leader. */
     public synchronized boolean hasLeadership() {
         return listenerCall != null && listenerCall.leadership.isHeld();
     }
@@ -135,8 +137,9 @@ public final class LeaderSelector implements AutoCloseable {
     }
 
     /**
-     * Ends the campaign. If this program leads, the listener is interrupted, and the next candidate can lead when it
-     * has returned. Waits for that at most 5 seconds, and not at all on the thread of the listener. Idempotent.
+     * Leaves the election. If this selector is the leader, the listener is interrupted, and the next candidate can lead
+     * after the listener has returned. This method waits up to 5 seconds for that, unless it is called on the
+     * listener's thread. It is idempotent.
      */
     @Override
     public void close() {

@@ -4,13 +4,13 @@ package dev.pharos.recipes.election;
 @FunctionalInterface
 public interface LeaderSelectorListener {
     /**
-     * Called when this program leads. The leadership ends when this method returns or throws, so return only when the
-     * program should stop leading.
+     * Called when the selector has become the leader. The leadership ends when this method returns or throws, so return
+     * only when the application should stop leading.
      *
-     * <p>When the leadership is lost or the selector closed, the thread is interrupted: stop the work and return.
+     * <p>If the leadership is lost or the selector is closed, the thread is interrupted. Stop the work and return.
      *
-     * @param leadership has the guard for writes
-     * @throws Exception ends the leadership, too, and is logged
+     * @param leadership provides the guard for writes
+     * @throws Exception if the work fails. The exception is logged, and the leadership ends
      */
     void takeLeadership(Leadership leadership) throws Exception;
 }

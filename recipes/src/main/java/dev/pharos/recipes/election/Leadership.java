@@ -24,9 +24,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The leadership of this program, until it resigns or loses it: because its lease wasn't renewed in time or was
- * revoked, or because somebody deleted the key. Nothing stops the program then, so its writes must be guarded.
- * Thread-safe.
+ * The leadership of an elected candidate, which lasts until the candidate resigns or loses it. The leadership is lost
+ * if its lease is not renewed in time, if the lease is revoked, or if another client deletes the key. A loss does not
+ * stop the application, so its writes must be guarded. This class is thread-safe.
  */
 public final class Leadership implements AutoCloseable {
     /** Longer than a healthy cluster needs, even to elect a new leader of its own. */
@@ -100,22 +100,22 @@ public final class Leadership implements AutoCloseable {
         return end;
     }
 
-    /** The term: greater than those of all earlier leaders. */
+    /** Returns the term, which is greater than the terms of all earlier leaders. */
     public long term() {
         return position.revision();
     }
 
-    /** A condition for transactions that holds as long as this program leads. */
+    /** Returns a transaction condition that is true as long as this leadership lasts. */
     public Compare guard() {
         return position.guard();
     }
 
-    /** Whether this program certainly leads now, by the local clock of the lease. Makes no request. */
+    /** Returns whether the leadership is known to be held, according to the lease's local clock. Sends no request. */
     public boolean isHeld() {
         return !remaining().isZero();
     }
 
-    /** How long this program certainly leads if the lease isn't renewed any more; zero once it doesn't lead. */
+    /** Returns how long the leadership lasts at least without another lease renewal, or zero if it has ended. */
     public Duration remaining() {
         Duration left = ended ? Duration.ZERO : position.remaining().minus(safetyMargin);
         if (left.isNegative() || left.isZero()) {
@@ -125,7 +125,10 @@ public final class Leadership implements AutoCloseable {
         return left;
     }
 
-    /** Completes when the leadership is lost, on a callback thread; never after a resignation. */
+    /**
+     * Returns a future that completes on a callback thread when the leadership is lost. The future never completes
+     * after a resignation.
+     */
     public CompletableFuture<Void> lost() {
         CompletableFuture<Void> lost = new CompletableFuture<>();
         detach(end.thenAccept(reason -> {
@@ -139,7 +142,7 @@ public final class Leadership implements AutoCloseable {
     /**
      * Changes the value that this leader publishes. Observers of the election are notified.
      *
-     * @throws LeadershipLostException if this program doesn't lead any more
+     * @throws LeadershipLostException if this candidate is no longer the leader
      */
     public void proclaim(String newValue) {
         Futures.await(proclaimAsync(newValue));
@@ -178,10 +181,11 @@ public final class Leadership implements AutoCloseable {
     }
 
     /**
-     * Lets this candidate lead next. The candidates before it are moved behind all others.
+     * Transfers the leadership to the given candidate. The candidates ahead of it move to the end of the queue.
      *
-     * @return false if nothing happened: the candidate has left the election, this program doesn't lead, or a candidate
-     *     before it uses another client, such as etcd's Go client, and can't be moved
+     * @return false if nothing was changed. That happens if the successor has left the election, if this leadership has
+     *     ended, or if a candidate ahead of the successor cannot be moved because it uses another client library, such
+     *     as etcd's Go client. It also happens if more than 120 candidates are ahead of the successor
      */
     public boolean transferTo(Candidate successor) {
         return Futures.await(transferToAsync(successor));

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.election;
 
-/** This program doesn't lead any more, and others may. Nothing was written. */
+/** Thrown when a candidate is no longer the leader. Another candidate may be the leader. Nothing was written. */
 public final class LeadershipLostException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,7 +1,7 @@
 /**
- * Leader election: an {@code Election} with its candidates, and the {@code Leadership} of the winner. {@code
- * LeaderSelector} and {@code LeaderLatch} campaign in the background: the first leads while a listener works, the
- * second until it is closed. Both use a {@code BackgroundCampaign}:
+ * Provides leader election. Candidates campaign in an {@code Election}, and the winner receives a {@code Leadership}.
+ * {@code LeaderSelector} and {@code LeaderLatch} campaign in the background. A selector leads while its listener runs,
+ * and a latch leads until it is closed. Both use a {@code BackgroundCampaign}, which has these states:
  *
  * <pre>
  *   idle --start--&gt; campaigns --elected--&gt; leads --listener returned, closed, or lost--&gt; resigned
@@ -9,8 +9,8 @@
  *     +----------------+------------------------------------------------------------------+
  * </pre>
  *
- * <p>Threads: any thread may call. Listeners are called on callback threads; that of a {@code LeaderSelector} may block
- * as long as the leadership lasts.
+ * <p>The classes are thread-safe. Listeners are called on callback threads. The listener of a {@code LeaderSelector}
+ * may block for as long as the leadership lasts.
  */
 @NullMarked
 package dev.pharos.recipes.election;

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A distributed lock (mutex). It isn't reentrant: a thread that holds it and waits for it again gets an
- * {@link IllegalStateException} at once. For a reentrant {@link java.util.concurrent.locks.Lock}, use
+ * A distributed lock (mutex). The lock is not reentrant: a thread that holds the lock and waits for it again
+ * immediately gets an {@link IllegalStateException}. For a reentrant {@link java.util.concurrent.locks.Lock}, use
  * {@link #asJdkLock}.
  *
  * <pre>{@code
@@ -35,26 +35,28 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p><b>Guarantee.</b> The cluster gives the lock to at most one holder at a time, in the order of arrival.
- * {@link LockHandle#commit} writes only while the lock is held. A process that gives up, dies or loses its session is
- * skipped, at the latest when its lease ends.
+ * <p><b>Guarantee.</b> The cluster grants the lock to at most one holder at a time, in the order of arrival.
+ * {@link LockHandle#commit} writes only while the lock is held. A process that gives up, crashes or loses its session
+ * is removed from the queue, at the latest when its lease expires.
  *
- * <p><b>Limit.</b> A process that was paused or is partitioned may continue to work after another one has acquired the
- * lock. No lock service can prevent that. Only its writes can be rejected, by {@link LockHandle#commit} and
- * {@link LockHandle#fencingToken}. The lock protects as long as nobody deletes its keys by hand.
+ * <p><b>Limit.</b> A process that was paused or is partitioned may continue to work after another process has acquired
+ * the lock. No lock service can prevent that, but the writes of such a process can be rejected: use
+ * {@link LockHandle#commit} or {@link LockHandle#fencingToken}. The lock gives no protection if its keys are deleted
+ * manually.
  *
- * <p><b>Timeouts.</b> A timeout limits the wait for other holders. Requests to the cluster have the client's call
- * timeout, so a free lock is acquired even with a timeout of zero, and a call may take longer than its timeout. If the
- * cluster doesn't answer, the call throws an exception.
+ * <p><b>Timeouts.</b> A timeout limits the wait for other holders. Requests to the cluster use the client's call
+ * timeout instead. As a result, a free lock is acquired even with a timeout of zero, and a call may take longer than
+ * its timeout. If the cluster doesn't respond, the call throws an exception.
  *
- * <p><b>Threads.</b> Thread-safe. Threads that share one object exclude each other, just as processes do. A handle that
- * a blocking call returned belongs to the calling thread until it is closed, by any thread. A handle of
- * {@link #acquireAsync} belongs to no thread: use that to pass it to another thread. Asynchronous code that waits for a
- * lock that it holds itself isn't detected.
+ * <p><b>Threads.</b> This class is thread-safe. Threads that share one instance exclude each other, just as processes
+ * do. A handle returned by a blocking call belongs to the calling thread until any thread closes it. A handle from
+ * {@link #acquireAsync} belongs to no thread, so use that method if you pass the handle to another thread. Asynchronous
+ * code that deadlocks by waiting for its own lock is not detected.
  *
- * <p>The keys are those of etcd's Go client and of {@code etcdctl lock}, which wait in the same queue. They are stored
- * under the name plus a slash; don't store data there. Locks such as {@code orders} and {@code orders/42} are
- * independent, except that the names {@code NAME/read} and {@code NAME/write} belong to a read-write lock.
+ * <p>This class uses the same keys as etcd's Go client and {@code etcdctl lock}, so they all wait in the same queue.
+ * The prefix of the keys is the lock's name plus a slash. Do not store data under that prefix. Locks such as
+ * {@code orders} and {@code orders/42} are independent, except that the names {@code NAME/read} and {@code NAME/write}
+ * belong to a read-write lock.
  */
 public final class DistributedLock {
     /** The TTL of sessions that a lock opens itself. */
@@ -113,18 +115,20 @@ public final class DistributedLock {
     }
 
     /**
-     * The lock with this name, for applications that use locks only now and then. Each call opens its own session, with
-     * a TTL of 15 seconds, and closing the handle ends it. That costs two more requests than a shared session.
+     * Returns the lock with this name, for applications that use locks only occasionally. Each acquisition opens its
+     * own session with a TTL of 15 seconds, and closing the handle closes that session. This costs two more requests
+     * than a shared session.
      */
     public static DistributedLock of(Client client, String name) {
         return new DistributedLock(new Identity(client, name, false), LockType.MUTEX, null, mutex(name), Duration.ZERO);
     }
 
     /**
-     * The lock with this name. All processes that use the same cluster and name share it. The object is cheap and needs
-     * no closing.
+     * Returns the lock with this name. All processes that use the same cluster and name share the lock. The returned
+     * object is cheap to create and does not need to be closed.
      *
-     * @param session one per process is enough; use {@link Session#openRecovering} in a process that keeps running
+     * @param session the session to which the lock is bound. One session per process is enough. In a long-running
+     *     process, use {@link Session#openRecovering}
      */
     public static DistributedLock of(Session session, String name) {
         return new DistributedLock(session, name, LockType.MUTEX, mutex(name));
@@ -136,12 +140,12 @@ public final class DistributedLock {
     }
 
     /**
-     * Waits for the lock.
+     * Acquires the lock, waiting up to the timeout for other holders.
      *
-     * @throws LockNotAcquiredException if others hold the lock until the timeout; the message names the holder
-     * @throws SessionLostException if the session gets no lease, loses it meanwhile, or has ended
-     * @throws CallFailedException if the servers reject the request, or none answers
-     * @throws IllegalStateException if this thread holds the lock already
+     * @throws LockNotAcquiredException if the lock is still taken at the timeout. The message names the holder
+     * @throws SessionLostException if the session obtains no lease, loses its lease while waiting, or has ended
+     * @throws CallFailedException if the servers reject the request, or no server responds
+     * @throws IllegalStateException if this thread already holds the lock
      */
     public LockHandle acquire(Duration timeout) throws InterruptedException {
         Call call = new Call();
@@ -149,21 +153,21 @@ public final class DistributedLock {
     }
 
     /**
-     * Waits for the lock. Returns empty if others hold it until the timeout.
+     * Acquires the lock, waiting up to the timeout. Returns empty if the lock is still taken at the timeout.
      *
-     * @throws SessionLostException if the session gets no lease, loses it meanwhile, or has ended
-     * @throws CallFailedException if the servers reject the request, or none answers
-     * @throws IllegalStateException if this thread holds the lock already, and the timeout isn't zero
+     * @throws SessionLostException if the session obtains no lease, loses its lease while waiting, or has ended
+     * @throws CallFailedException if the servers reject the request, or no server responds
+     * @throws IllegalStateException if this thread already holds the lock, and the timeout is not zero
      */
     public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
         return new Call().await(timeout, !timeout.isZero());
     }
 
     /**
-     * Acquires the lock if nobody holds it or waits for it. Returns empty otherwise, also if this thread holds it.
+     * Acquires the lock if it has no holder and no waiters. Otherwise returns empty, even if the holder is this thread.
      *
-     * @throws SessionLostException if the session has no lease and gets none now
-     * @throws CallFailedException if no server answers
+     * @throws SessionLostException if the session has no lease and cannot obtain one now
+     * @throws CallFailedException if no server responds
      */
     public Optional<LockHandle> tryAcquire() {
         return new Call().awaitUninterruptibly(false);
@@ -175,8 +179,8 @@ public final class DistributedLock {
     }
 
     /**
-     * Asynchronous variant of {@link #acquire}. Cancel the future to give up; that leaves nothing behind. The handle
-     * belongs to no thread.
+     * Asynchronous variant of {@link #acquire}, without a timeout. Cancel the future to stop waiting, which leaves no
+     * key behind. The handle belongs to no thread.
      */
     public CompletableFuture<LockHandle> acquireAsync() {
         return ReleasingFutures.map(
@@ -199,15 +203,15 @@ public final class DistributedLock {
     }
 
     /**
-     * Returns this lock with a safety margin: handles count as lost this long before their lease ends. Requests that
-     * were sent elsewhere while the lock was held have this time to arrive before another process can hold the lock. A
-     * release passes the lock on at once.
+     * Returns a copy of this lock with a safety margin. Its handles are considered lost this long before their lease
+     * expires. The margin gives in-flight requests to external systems time to arrive before another process can
+     * acquire the lock. A normal release still hands over the lock immediately.
      *
-     * <p>Other processes need no setting, because they wait for the lease. There is no margin if the lease is revoked
-     * or the key deleted, and none for work that neither checks {@link LockHandle#isHeld} nor listens to
-     * {@link LockHandle#lost}.
+     * <p>Other processes do not need this setting, because they wait until the lease expires. The margin has no effect
+     * if the lease is revoked or the key is deleted. It also does not protect work that neither checks
+     * {@link LockHandle#isHeld} nor listens to {@link LockHandle#lost}.
      *
-     * @param margin at most half of the session's TTL, because leases are renewed every third of it
+     * @param margin at most half of the session's TTL, because leases are renewed every third of the TTL
      */
     public DistributedLock withSafetyMargin(Duration margin) {
         Duration ttl = sharedSession == null ? DEFAULT_TTL : sharedSession.ttl();

@@ -8,19 +8,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReadWriteLock;
 
 /**
- * A distributed read-write lock: many readers or one writer hold it at a time. It isn't reentrant: a thread that would
- * wait for itself gets an {@link IllegalStateException} at once. For a reentrant lock, use {@link #asJdkLock}.
+ * A distributed read-write lock, which is held either by any number of readers or by one writer. The lock is not
+ * reentrant: a thread that would wait for itself immediately gets an {@link IllegalStateException}. For a reentrant
+ * lock, use {@link #asJdkLock}.
  *
- * <p><b>Guarantee.</b> As for {@link DistributedLock}, in the order of arrival: a reader that comes after a writer
- * waits for it, even while others read, so neither readers nor writers starve. A writer can continue as a reader with
- * {@link #downgrade}, without another writer in between.
+ * <p><b>Guarantee.</b> The guarantees of {@link DistributedLock} apply, and the lock is granted in the order of
+ * arrival. A reader that arrives after a writer waits for that writer, even while other readers hold the lock, so
+ * neither readers nor writers starve. With {@link #downgrade}, a writer becomes a reader without another writer in
+ * between.
  *
- * <p><b>Limit.</b> A reader can't upgrade to a writer: two that tried would deadlock.
+ * <p><b>Limit.</b> A reader cannot upgrade to a writer, because two readers that tried to upgrade would deadlock.
  *
- * <p>A reader has a key under {@code NAME/read/}. A writer has one there and one under {@code NAME/write/}. The
- * {@code RWMutex} of etcd's experimental Go recipes waits in the same queue.
+ * <p>A reader has a key under {@code NAME/read/}. A writer has one key under that prefix and one under
+ * {@code NAME/write/}. The {@code RWMutex} of etcd's experimental Go recipes waits in the same queue.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class DistributedReadWriteLock {
     private final String writePrefix;
@@ -54,11 +56,11 @@ public final class DistributedReadWriteLock {
     }
 
     /**
-     * Turns a write lock into a read lock, so that other readers can acquire theirs. An interrupt does not end the
-     * call.
+     * Converts a write lock into a read lock, so that other readers can acquire the lock. This method is not
+     * interruptible.
      *
-     * @param write is closed by this call; use the returned handle instead
-     * @throws LockLostException if the lock was lost before
+     * @param write the handle of the write lock, which this call closes. Use the returned handle instead
+     * @throws LockLostException if the lock was already lost
      */
     public LockHandle downgrade(LockHandle write) {
         return Futures.awaitUninterruptibly(downgradeAsync(write));

@@ -28,20 +28,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A distributed counting semaphore. Permits belong to no thread, so one thread may hold several, and another may
- * release them.
+ * A distributed counting semaphore. Permits belong to no thread, so one thread may hold several permits, and another
+ * thread may release them.
  *
- * <p><b>Guarantee.</b> Permits are granted in the order of arrival, and never more than the semaphore has at that
- * moment. Each handle has its own fencing token and guard.
+ * <p><b>Guarantee.</b> Permits are granted in the order of arrival, and a grant never exceeds the total that the
+ * semaphore has at that moment. Each handle has its own fencing token and guard.
  *
- * <p><b>Limit.</b> As for {@link DistributedLock}: a program that lost its session may continue to work with permits
- * that others have by now. A request for more permits than exist waits until the semaphore is resized, and blocks those
- * after it.
+ * <p><b>Limit.</b> As with {@link DistributedLock}, a process that has lost its session may continue to work after its
+ * permits were granted to another process. A request for more than the total number of permits waits until the
+ * semaphore is resized, and blocks all later requests.
  *
- * <p>{@code NAME/limit} holds the number of permits, {@code NAME/claims/} a key for each holder and waiter, whose value
- * starts with the number of its permits, and {@code NAME/queue/} a key for each waiter.
+ * <p>The key {@code NAME/limit} stores the number of permits. Each holder and each waiter has a key under
+ * {@code NAME/claims/}, whose value starts with the number of its permits. Each waiter also has a key under
+ * {@code NAME/queue/}.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class DistributedSemaphore {
     private final Session session;
@@ -61,9 +62,9 @@ public final class DistributedSemaphore {
     }
 
     /**
-     * The semaphore with this name.
+     * Returns the semaphore with this name.
      *
-     * @param permits the number of permits if the semaphore is new; an existing one keeps its number
+     * @param permits the number of permits for a new semaphore. An existing semaphore keeps its number
      */
     public static DistributedSemaphore of(Session session, String name, int permits) {
         if (name.isEmpty()) {
@@ -82,7 +83,7 @@ public final class DistributedSemaphore {
         return asLock(1).tryAcquire(timeout);
     }
 
-    /** Returns a lock that acquires this many permits, all of them or none. */
+    /** Returns a lock that acquires the given number of permits atomically: either all of them or none. */
     public DistributedLock asLock(int number) {
         if (number < 1) {
             throw new IllegalArgumentException("the number of permits must be at least 1, not " + number);
@@ -91,7 +92,7 @@ public final class DistributedSemaphore {
                 session, number + " of the permits of " + name, LockType.PERMITS, same -> new Permits(number));
     }
 
-    /** The total number of permits, available or not. */
+    /** Returns the total number of permits, including the permits that are in use. */
     public int totalPermits() {
         return session.client()
                 .kv()
@@ -100,7 +101,10 @@ public final class DistributedSemaphore {
                 .orElse(initialPermits);
     }
 
-    /** Changes the total number of permits. Holders keep theirs; further permits are granted once there are enough. */
+    /**
+     * Changes the total number of permits. Current holders keep their permits, and further permits are granted only
+     * when enough are available.
+     */
     public void resize(int permits) {
         session.client().kv().put(Put.of(limitKey, Integer.toString(notNegative(permits))));
     }

@@ -20,15 +20,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handle of an acquired lock. The lock is held until the handle is closed or the lock is lost. It is lost with the
- * lease of its session: because the program was paused or couldn't reach the cluster for too long, or because somebody
- * revoked the lease. Others can then acquire the lock, and this program isn't stopped.
+ * A handle to an acquired lock. The lock is held until the handle is closed or the lock is lost. The lock is lost when
+ * its session loses the lease, because the process was paused or disconnected for too long, or because another client
+ * revoked the lease. Other processes can then acquire the lock, but this process is not stopped.
  *
- * <p>So write data that the lock protects with {@link #commit}. For data outside the store, send the
- * {@link #fencingToken} along, and reject smaller tokens there. {@link #isHeld} saves useless work but guarantees
- * nothing, because the program may be paused right after the call.
+ * <p>Therefore, use {@link #commit} to write data that the lock protects. For data in an external system, send the
+ * {@link #fencingToken} with each request, and have that system reject tokens smaller than the greatest it has seen.
+ * Checking {@link #isHeld} avoids useless work but guarantees nothing, because the process may be paused right after
+ * the check.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class LockHandle implements AutoCloseable {
     /** Longer than a healthy cluster needs, even to elect a new leader. */
@@ -147,14 +148,14 @@ public final class LockHandle implements AutoCloseable {
         return key;
     }
 
-    /** Fencing token: greater than those of all earlier holders of this lock. */
+    /** Returns the fencing token, which is greater than the tokens of all earlier holders of this lock. */
     public long fencingToken() {
         return position.revision();
     }
 
     /**
-     * A condition for transactions that holds as long as the lock is held. Under contention, {@link #commit} is faster:
-     * after a call of this method, the next holder must wait until the release is on disk.
+     * Returns a transaction condition that is true as long as the lock is held. Under contention, {@link #commit} is
+     * faster, because after a call of this method the next holder must wait until the release is on disk.
      */
     public synchronized Compare guard() {
         isGuardShared = true;
@@ -266,14 +267,14 @@ public final class LockHandle implements AutoCloseable {
         return new TxnResult(result.revision(), txn.succeeded(), txn.results());
     }
 
-    /** Whether the lock is certainly held now, by the local clock of the lease. Makes no request. */
+    /** Returns whether the lock is known to be held, according to the lease's local clock. Sends no request. */
     public boolean isHeld() {
         return !remaining().isZero();
     }
 
     /**
-     * How long the lock is certainly held if the lease isn't renewed any more; zero after the lock is lost or the
-     * handle closed.
+     * Returns how long the lock is held at least without another lease renewal. Returns zero if the lock is lost or the
+     * handle is closed.
      */
     public Duration remaining() {
         Duration left = isReleased() || foundMissing.isDone()
@@ -286,7 +287,10 @@ public final class LockHandle implements AutoCloseable {
         return isClosed;
     }
 
-    /** Completes when the lock is lost, on a callback thread; not after the handle was closed. */
+    /**
+     * Returns a future that completes on a callback thread when the lock is lost. The future does not complete after
+     * the handle is closed.
+     */
     public CompletableFuture<Void> lost() {
         CompletableFuture<Void> lost = position.lost();
         detach(position.session().client().dispatcher().dispatch(foundMissing).thenAccept(lost::complete));
@@ -313,15 +317,16 @@ public final class LockHandle implements AutoCloseable {
     }
 
     /**
-     * Releases the lock and waits until the release is committed. If the cluster doesn't answer within 5
-     * seconds, the release continues in the background until it is certain or the lease has ended. Idempotent.
+     * Releases the lock and waits until the release is committed. If the cluster doesn't respond within 5 seconds, this
+     * method returns, and the release continues in the background until it is confirmed or the lease has ended. This
+     * method is idempotent.
      */
     @Override
     public void close() {
         Futures.awaitUninterruptibly(release(), RELEASE_TIMEOUT);
     }
 
-    /** Asynchronous variant of {@link #close}. The future completes when the release is certain. */
+    /** Asynchronous variant of {@link #close}. The future completes when the release is confirmed. */
     public CompletableFuture<Void> closeAsync() {
         CompletableFuture<Void> done = release();
         return done.isDone() ? done : position.session().client().dispatcher().dispatch(done);

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.lock;
 
-/** The lock isn't held any more, and others may hold it. The requested operation wasn't executed. */
+/** Thrown when a lock is no longer held, and another process may hold it. The requested operation was not executed. */
 public final class LockLostException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.lock;
 
-/** A lock wasn't acquired within the timeout. The call has left the queue. */
+/** Thrown when a lock was not acquired within the timeout. The caller is no longer in the lock's queue. */
 public final class LockNotAcquiredException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -16,9 +16,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A distributed lock with the JDK's {@link Lock} interface. Like {@link java.util.concurrent.locks.ReentrantLock}, it
- * belongs to the thread that locked it, and that thread may lock it again. {@link DistributedLock#asJdkLock} returns
- * it.
+ * A distributed lock with the JDK's {@link Lock} interface. Like {@link java.util.concurrent.locks.ReentrantLock}, the
+ * lock is owned by the thread that locked it, and that thread may lock it again. To obtain an instance, call
+ * {@link DistributedLock#asJdkLock}.
  *
  * <pre>{@code
  * private final ReentrantDistributedLock lock = DistributedLock.of(session, "locks/report").asJdkLock();
@@ -31,15 +31,16 @@ import java.util.concurrent.locks.Lock;
  * }
  * }</pre>
  *
- * <p>All objects for the same session and name are the same lock, so a thread may lock through one object and reenter
- * or unlock through another. Only the outermost {@code lock} and {@code unlock} make requests.
+ * <p>All instances for the same session and name represent the same lock, so a thread may lock through one instance and
+ * reenter or unlock through another. Only the outermost {@code lock} and {@code unlock} send requests.
  *
- * <p><b>Differences from a local lock.</b> The lock can be lost while a thread holds it; {@link DistributedLock} has
- * the guarantee and its limit. Reentering and unlocking then throw {@link LockLostException}. Locking throws
- * {@link CallFailedException} or {@link SessionLostException} if the cluster doesn't answer or the session is lost; a
- * result of {@code false} always means that the lock was held. {@link #tryLock()} is fair. There are no conditions.
+ * <p><b>Differences from a local lock.</b> The lock can be lost while a thread holds it, in which case reentering and
+ * unlocking throw {@link LockLostException}. See {@link DistributedLock} for the guarantee and its limit. Locking
+ * throws {@link CallFailedException} if the cluster doesn't respond, or {@link SessionLostException} if the session is
+ * lost. A result of {@code false} therefore always means that the lock was taken. {@link #tryLock()} is fair.
+ * Conditions are not supported.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class ReentrantDistributedLock implements Lock {
     /** The locks that each thread holds. It is static because several objects may stand for the same lock. */
@@ -67,10 +68,10 @@ public final class ReentrantDistributedLock implements Lock {
     }
 
     /**
-     * Waits for the lock without a timeout. An interruption doesn't end the wait; the thread keeps its interrupt
-     * status. If the cluster doesn't answer, the call fails after about one TTL of the session.
+     * Acquires the lock, waiting without a timeout. An interrupt does not end the wait, and the thread keeps its
+     * interrupt status. If the cluster doesn't respond, the call fails after about one TTL of the session.
      *
-     * @throws IllegalStateException if this thread would wait for itself, as a reader that wants to write does
+     * @throws IllegalStateException if this thread would wait for itself, as when a reader requests the write lock
      */
     @Override
     public void lock() {
@@ -92,7 +93,7 @@ public final class ReentrantDistributedLock implements Lock {
         return !isUpgrade() && (reenter() || enter(lock.tryAcquire()));
     }
 
-    /** Waits for the lock. The time limits the wait for other holders, and not the requests to the cluster. */
+    /** Tries to acquire the lock. The timeout limits the wait for other holders, but not requests to the cluster. */
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         requireNotInterrupted();
@@ -143,11 +144,11 @@ public final class ReentrantDistributedLock implements Lock {
     }
 
     /**
-     * Undoes one {@code lock} call of this thread. The last one releases the lock, as {@link LockHandle#close} does.
+     * Decrements this thread's hold count. The last call releases the lock, as {@link LockHandle#close} does.
      *
      * @throws IllegalMonitorStateException if this thread hasn't locked the lock
-     * @throws LockLostException if the lock was lost, so that another holder may have worked at the same time. The call
-     *     still counts, and the thread can lock again after its last {@code unlock}.
+     * @throws LockLostException if the lock was lost, so that another holder may have worked at the same time. The hold
+     *     count is still decremented, and the thread can lock again after its last {@code unlock}.
      */
     @Override
     public void unlock() {
@@ -187,7 +188,7 @@ public final class ReentrantDistributedLock implements Lock {
         return hold;
     }
 
-    /** The number of this thread's {@code lock} calls that it hasn't undone, even if the lock was lost. */
+    /** Returns the number of this thread's {@code lock} calls without an {@code unlock}, even if the lock was lost. */
     public int getHoldCount() {
         Hold hold = HOLDS.get().get(key);
         if (hold == null) {
@@ -196,13 +197,13 @@ public final class ReentrantDistributedLock implements Lock {
         return isShared ? hold.shared : hold.exclusive;
     }
 
-    /** Whether this thread has locked the lock and certainly hasn't lost it; see {@link LockHandle#isHeld}. */
+    /** Returns whether this thread has locked the lock and is known to still hold it; see {@link LockHandle#isHeld}. */
     public boolean isHeldByCurrentThread() {
         return getHoldCount() > 0 && handle().isHeld();
     }
 
     /**
-     * The handle of this thread's lock, for {@linkplain LockHandle#commit guarded writes}. Don't close it.
+     * Returns the handle of this thread's lock, for {@linkplain LockHandle#commit guarded writes}. Do not close it.
      *
      * @throws IllegalMonitorStateException if this thread hasn't locked the lock
      */
@@ -211,7 +212,7 @@ public final class ReentrantDistributedLock implements Lock {
     }
 
     /**
-     * The fencing token of this thread's lock. Reentering doesn't change it.
+     * Returns the fencing token of this thread's lock. Reentering doesn't change the token.
      *
      * @throws IllegalMonitorStateException if this thread hasn't locked the lock
      */
@@ -220,7 +221,8 @@ public final class ReentrantDistributedLock implements Lock {
     }
 
     /**
-     * Completes when this thread's lock is lost, on a callback thread; not after it was released.
+     * Returns a future that completes on a callback thread when this thread's lock is lost. The future does not
+     * complete after the lock is released.
      *
      * @throws IllegalMonitorStateException if this thread hasn't locked the lock
      */

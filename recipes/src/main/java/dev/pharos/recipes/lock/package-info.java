@@ -1,9 +1,9 @@
 /**
- * {@code DistributedLock}, {@code DistributedReadWriteLock} and {@code DistributedSemaphore}, and the {@code
- * LockHandle} that each of them returns. {@code ReentrantDistributedLock} has the JDK's interface.
+ * Provides {@code DistributedLock}, {@code DistributedReadWriteLock} and {@code DistributedSemaphore}. An acquisition
+ * returns a {@code LockHandle}. {@code ReentrantDistributedLock} implements the JDK's {@code Lock} interface.
  *
- * <p>Threads: any thread may call. Methods whose names end in {@code Async} don't block, and a waiting call uses no
- * thread.
+ * <p>The classes are thread-safe. Methods whose names end in {@code Async} don't block, and do not occupy a thread
+ * while they wait.
  */
 @NullMarked
 package dev.pharos.recipes.lock;

@@ -1,8 +1,8 @@
 package dev.pharos.recipes.queue;
 
 /**
- * The item isn't claimed by this consumer any more: another one has it, or it was acknowledged or released. The
- * requested operation wasn't executed.
+ * Thrown when a consumer no longer has its claim on an item, because another consumer has claimed the item, or because
+ * the item was acknowledged or released. The requested operation was not executed.
  */
 public final class ClaimLostException extends RuntimeException {
     private static final long serialVersionUID = 1;

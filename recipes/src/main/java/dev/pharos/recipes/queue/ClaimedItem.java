@@ -21,13 +21,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * An item that was taken from a {@link WorkQueue}. It belongs to this consumer until it is acknowledged or released, or
- * the claim is lost: because the session's lease ended, or the claim timed out. Then another consumer gets the item,
- * while this one may still be working. So write results with {@link #ack(Txn)}, or guard them with {@link #guard} or
- * {@link #fencingToken}.
+ * An item that a consumer has claimed from a {@link WorkQueue}. The item belongs to this consumer until it is
+ * acknowledged or released, or until the claim is lost. The claim is lost when the session's lease ends or the claim
+ * times out. Another consumer then receives the item, while this consumer may still be working on it. Therefore, write
+ * results with {@link #ack(Txn)}, or protect them with {@link #guard} or {@link #fencingToken}.
  *
- * <p>Every method that ends a claim retries as long as the lease lives, and throws a
- * {@link dev.pharos.client.model.CallFailedException} if there is no response. Thread-safe.
+ * <p>Every method that ends a claim retries for as long as the lease is alive, and throws a
+ * {@link dev.pharos.client.model.CallFailedException} if there is no response. This class is thread-safe.
  */
 public final class ClaimedItem implements AutoCloseable {
     private static final int MAX_DOUBLINGS = 12;
@@ -63,22 +63,25 @@ public final class ClaimedItem implements AutoCloseable {
         return value;
     }
 
-    /** How often the item was claimed, including this time. */
+    /** Returns the number of times that the item has been claimed, including this claim. */
     public long attempts() {
         return attempts;
     }
 
-    /** Fencing token: grows with every claim of the same item, so that writes with smaller tokens can be rejected. */
+    /**
+     * Returns the fencing token. The token increases with every claim of the same item, so an external system can
+     * reject writes with smaller tokens.
+     */
     public long fencingToken() {
         return revision;
     }
 
-    /** A condition for transactions that holds while this consumer has the item. */
+    /** Returns a transaction condition that is true as long as this consumer has the claim. */
     public Compare guard() {
         return Compare.createRevision(Bytes.fromUtf8(keys.claimKey(id)), Operator.EQUAL, revision);
     }
 
-    /** Whether this consumer certainly has the item now. */
+    /** Returns whether this consumer is known to still have the claim. Sends no request. */
     public boolean isHeld() {
         return !ended && !lease.remaining().isZero();
     }
@@ -99,9 +102,9 @@ public final class ClaimedItem implements AutoCloseable {
     }
 
     /**
-     * Acknowledges the item, which deletes it.
+     * Acknowledges the item, which deletes it from the queue.
      *
-     * @throws ClaimLostException if this consumer doesn't have the item any more
+     * @throws ClaimLostException if this consumer no longer has the claim
      */
     public void ack() {
         ack(Txn.of());
@@ -113,13 +116,14 @@ public final class ClaimedItem implements AutoCloseable {
     }
 
     /**
-     * Acknowledges the item and writes the results of the work in one transaction. So the results are written exactly
-     * once, however often the item was attempted.
+     * Acknowledges the item and writes the results of the work in one transaction. The results are therefore written
+     * exactly once, no matter how many times the item was attempted.
      *
-     * @param results the transaction, with its own conditions if it has any; its else branch should only read, because
-     *     it may be executed twice
-     * @return false if these conditions didn't hold: nothing was written, and this consumer still has the item
-     * @throws ClaimLostException if this consumer doesn't have the item any more
+     * @param results the transaction that writes the results, which may have its own conditions. Its else branch should
+     *     only read, because that branch may be executed twice
+     * @return false if the conditions of {@code results} were not met, in which case nothing was written and this
+     *     consumer still has the claim
+     * @throws ClaimLostException if this consumer no longer has the claim
      */
     public boolean ack(Txn results) {
         return Futures.await(acknowledge(results));
@@ -135,8 +139,8 @@ public final class ClaimedItem implements AutoCloseable {
     }
 
     /**
-     * Releases the item, so that any consumer can claim it at once. Does nothing if this consumer doesn't have it any
-     * more.
+     * Releases the item, so that any consumer can claim it immediately. Has no effect if this consumer no longer has
+     * the claim.
      */
     public void release() {
         Futures.await(releaseAsync());
@@ -162,10 +166,10 @@ public final class ClaimedItem implements AutoCloseable {
     }
 
     /**
-     * Reports a failed attempt. The item becomes available again after the retry delay of the queue, or moves to the
-     * dead letters after the maximum number of attempts.
+     * Reports a failed attempt. The item becomes available again after the retry delay of the queue. If the item has
+     * reached the maximum number of attempts, it moves to the dead-letter queue instead.
      *
-     * @param reason stored with the dead letter, for humans
+     * @param reason a human-readable reason, which is stored with the dead letter
      */
     public void fail(String reason) {
         Futures.await(failAsync(reason));
@@ -235,7 +239,7 @@ public final class ClaimedItem implements AutoCloseable {
         });
     }
 
-    /** Releases the item, without waiting, unless the claim has ended. Idempotent. */
+    /** Releases the item in the background, unless the claim has already ended. This method is idempotent. */
     @Override
     public void close() {
         if (!ended) {

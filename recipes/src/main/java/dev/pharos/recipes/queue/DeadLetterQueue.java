@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The items of a {@link WorkQueue} that were given up after too many failed attempts. They stay until they are requeued
- * or discarded. Thread-safe.
+ * The items that a {@link WorkQueue} no longer delivers because too many attempts have failed. The items remain here
+ * until they are requeued or discarded. This class is thread-safe.
  */
 public final class DeadLetterQueue {
     private final QueueContext context;
@@ -28,7 +28,7 @@ public final class DeadLetterQueue {
         this.keys = context.keys();
     }
 
-    /** The first dead letters, in queue order. */
+    /** Returns the first {@code max} dead letters, in queue order. */
     public List<DeadLetter> list(int max) {
         Txn request = Txn.of(
                 Get.prefix(keys.deadPrefix()).limit(max),
@@ -49,10 +49,10 @@ public final class DeadLetterQueue {
     }
 
     /**
-     * Moves an item back to its old position in the queue, with its attempts reset. The capacity of the queue doesn't
-     * apply.
+     * Moves an item back to its original position in the queue, and resets its number of attempts. The item is requeued
+     * even if the queue is full.
      *
-     * @return false if the dead letter doesn't exist any more
+     * @return false if the dead letter no longer exists
      */
     public boolean requeue(DeadLetter letter) {
         Put item = Put.of(Bytes.fromUtf8(keys.itemKey(letter.id())), letter.value());

@@ -4,8 +4,8 @@ package dev.pharos.recipes.queue;
 @FunctionalInterface
 public interface ItemHandler {
     /**
-     * Processes an item. When this returns, the item is acknowledged, unless the handler has ended the claim itself.
-     * When it throws, the item has failed, with the exception as the reason. It may block.
+     * Processes an item, and may block. If this method returns normally, the item is acknowledged, unless the handler
+     * has already ended the claim. If this method throws, the attempt fails, with the exception as the reason.
      */
     void handle(ClaimedItem claim) throws Exception;
 }

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.queue;
 
-/** The queue has reached its capacity of unfinished items. Nothing was added. */
+/** Thrown when a queue has reached its maximum number of unfinished items. Nothing was added. */
 public final class QueueFullException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -4,10 +4,10 @@ import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 
 /**
- * An item for a {@link WorkQueue}.
+ * An item to add to a {@link WorkQueue}.
  *
- * @param priority 0 to {@value #MAX_PRIORITY}; lower numbers are taken first
- * @param delay how long the item isn't available after it was added
+ * @param priority 0 to {@value #MAX_PRIORITY}; items with lower numbers are delivered first
+ * @param delay the time between adding the item and making it available to consumers
  */
 public record QueueItem(Bytes value, int priority, Duration delay) {
     public static final int DEFAULT_PRIORITY = 500;

@@ -3,12 +3,13 @@ package dev.pharos.recipes.queue;
 import java.time.Duration;
 
 /**
- * Options of a {@link WorkQueue}. All processes that use a queue should use the same options.
+ * The options of a {@link WorkQueue}. All processes that use a queue should use the same options.
  *
  * @param capacity the maximum number of unfinished items; {@link Long#MAX_VALUE} for no limit
- * @param maxAttempts after this many attempts an item becomes a dead letter
- * @param retryDelay the delay after the first failure; it doubles with each further one
- * @param claimTimeout after this time an item is given to another consumer, even if the first one is alive
+ * @param maxAttempts the number of attempts after which an item becomes a dead letter
+ * @param retryDelay the delay after the first failure. The delay doubles with each further failure, up to 12 times
+ * @param claimTimeout the time after which a claimed item is given to another consumer, even if its current consumer is
+ *     still alive
  */
 public record QueueOptions(long capacity, int maxAttempts, Duration retryDelay, Duration claimTimeout) {
     /** About a hundred years. */
@@ -16,7 +17,7 @@ public record QueueOptions(long capacity, int maxAttempts, Duration retryDelay, 
 
     private static final QueueOptions DEFAULT = new QueueOptions(Long.MAX_VALUE, 10, Duration.ofSeconds(1), FOREVER);
 
-    /** No capacity limit, 10 attempts, a retry delay of one second, and no claim timeout. */
+    /** Returns the defaults: no capacity limit, 10 attempts, a retry delay of one second, and no claim timeout. */
     public static QueueOptions defaults() {
         return DEFAULT;
     }

@@ -9,7 +9,7 @@ package dev.pharos.recipes.queue;
  * @param dead dead letters
  */
 public record QueueSizes(long waiting, long claimed, long delayed, long dead) {
-    /** The number of unfinished items, which the capacity limits. */
+    /** Returns the number of waiting, claimed and delayed items, which is what the queue's capacity limits. */
     public long unfinished() {
         return waiting + claimed + delayed;
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 
 /**
- * A distributed work queue: each item is processed by one consumer at a time, and stays in the queue until it is
+ * A distributed work queue. Each item is processed by one consumer at a time, and stays in the queue until it is
  * acknowledged.
  *
  * <pre>{@code
@@ -24,22 +24,24 @@ import java.util.function.LongFunction;
  * WorkerPool workers = mails.startWorkers(4, item -> send(item.value()));
  * }</pre>
  *
- * <p><b>Guarantee.</b> At-least-once delivery: an item is delivered until a consumer acknowledges it, or until it
- * becomes a dead letter after too many attempts. One consumer at a time has it. When that dies, or its session loses
- * the lease, the next one gets the item. An addition is applied exactly once, even if its response is lost. What
- * {@link ClaimedItem#ack(Txn)} writes is written exactly once.
+ * <p><b>Guarantee.</b> Delivery is at least once: an item is redelivered until a consumer acknowledges it, or until it
+ * becomes a dead letter after too many attempts. Only one consumer has a claim on an item at a time. If that consumer
+ * crashes, or its session loses the lease, another consumer receives the item. An item is added exactly once, even if
+ * the response is lost. The writes passed to {@link ClaimedItem#ack(Txn)} are applied exactly once.
  *
- * <p><b>Order.</b> Lower priorities first, then first in, first out: if one addition ended before another one started,
- * its item is taken first. Items that failed, or whose consumer died, keep their positions.
+ * <p><b>Order.</b> Items with lower priority numbers are delivered first. Within a priority, the order is first in,
+ * first out: if one {@code add} call completed before another started, its item is delivered first. An item keeps its
+ * position if an attempt fails or its consumer crashes.
  *
- * <p><b>Limits.</b> An item may be processed twice, because a consumer that is partitioned may continue to work. So
- * make the work idempotent, or guard it. Delays depend on the clocks of the machines: a delay is off by the difference
- * between the clocks of producer and consumer, and the clock that is furthest ahead decides. All items are stored in
- * the memory and on the disk of each member; the queue is meant for thousands of items a second, not for a data stream.
+ * <p><b>Limits.</b> An item may be processed twice, because a partitioned consumer may continue to work. Therefore,
+ * make the work idempotent, or guard its writes. Delays depend on the clocks of the machines. A delay is off by the
+ * clock skew between producer and consumer, and the clock that is furthest ahead determines when an item is due. All
+ * items are stored in memory and on disk on every member. The queue is designed for thousands of items per second, not
+ * for data streaming.
  *
  * <p><b>Design.</b> An item is a key whose name sorts in the order of delivery. A claim is a second key that is bound
- * to the consumer's lease, so the item of a dead consumer becomes available in its old position without any cleanup.
- * Each change of state is one transaction.
+ * to the consumer's lease, so the item of a crashed consumer becomes available in its original position without any
+ * cleanup. Each state change is one transaction.
  *
  * <pre>
  *   add --&gt; waiting --poll--&gt; claimed --ack--&gt; gone
@@ -49,11 +51,12 @@ import java.util.function.LongFunction;
  *    +--&gt; delayed &lt;--failed, retryAfter--+
  * </pre>
  *
- * <p>All polls of this object go through one dispatcher, which claims several items at once, so the workers of a
- * process don't compete with each other. Of the idle processes, only one watches the queue. Pending calls use no
+ * <p>All polls of one instance go through a dispatcher that claims several items at once, so the workers of a process
+ * don't compete with each other. Only one of the idle processes watches the queue. Pending calls do not occupy a
  * thread, and handlers run on callback threads.
  *
- * <p>The name of a queue must not be that of another one plus a slash and more. Thread-safe.
+ * <p>Queue names must not be nested: if {@code mail} is a queue, {@code mail/urgent} must not be one. This class is
+ * thread-safe.
  */
 public final class WorkQueue implements AutoCloseable {
     private final QueueContext context;
@@ -76,9 +79,9 @@ public final class WorkQueue implements AutoCloseable {
     }
 
     /**
-     * Opens a queue. Writes nothing yet.
+     * Returns the queue with this name. This method writes nothing to the store.
      *
-     * @param session claims are bound to its lease
+     * @param session the session to whose lease the claims are bound
      * @param name the prefix of all keys of the queue
      */
     public static WorkQueue of(Session session, String name, QueueOptions options) {
@@ -90,24 +93,24 @@ public final class WorkQueue implements AutoCloseable {
     }
 
     /**
-     * Adds an item, and returns when it is stored.
+     * Adds an item, and waits until the item is stored.
      *
      * @throws QueueFullException if the queue is full
-     * @throws dev.pharos.recipes.session.SessionLostException if the session has no lease; nothing was added
-     * @throws dev.pharos.client.model.CallFailedException if there is no response as long as the lease lives
+     * @throws dev.pharos.recipes.session.SessionLostException if the session has no lease. Nothing was added
+     * @throws dev.pharos.client.model.CallFailedException if no response arrives while the lease is alive
      */
     public void add(QueueItem item) {
         Futures.await(startAdding(item, Duration.ZERO));
     }
 
-    /** Adds an item, and waits for space until the timeout if the queue is full. */
+    /** Adds an item. If the queue is full, waits up to the timeout for space. */
     public void add(QueueItem item, Duration timeout) throws InterruptedException {
         Futures.awaitInterruptibly(startAdding(item, timeout));
     }
 
     /**
-     * Asynchronous variant of {@link #add(QueueItem, Duration)}. After a cancellation the item may have been added or
-     * not.
+     * Asynchronous variant of {@link #add(QueueItem, Duration)}. If the future is cancelled, the item may or may not
+     * have been added.
      */
     public CompletableFuture<Void> addAsync(QueueItem item, Duration timeout) {
         return context.dispatch(startAdding(item, timeout));
@@ -119,11 +122,12 @@ public final class WorkQueue implements AutoCloseable {
     }
 
     /**
-     * Takes the first available item, and waits for one until the timeout. Returns empty if there is none by then.
+     * Claims the first available item, waiting up to the timeout. Returns empty if no item becomes available in time.
      *
-     * @throws dev.pharos.recipes.session.SessionLostException if the session has ended, or gets no lease within the
+     * @throws dev.pharos.recipes.session.SessionLostException if the session has ended, or obtains no lease within the
      *     timeout
-     * @throws dev.pharos.client.model.CallFailedException if the servers refuse, or none answers within the timeout
+     * @throws dev.pharos.client.model.CallFailedException if the servers reject the request, or no server responds
+     *     within the timeout
      */
     public Optional<ClaimedItem> poll(Duration timeout) throws InterruptedException {
         CompletableFuture<Optional<ClaimedItem>> polling = pollAsync(timeout);
@@ -139,7 +143,7 @@ public final class WorkQueue implements AutoCloseable {
         }
     }
 
-    /** Asynchronous variant of {@link #poll}. After a cancellation no item stays claimed. */
+    /** Asynchronous variant of {@link #poll}. Cancelling the future leaves no item claimed. */
     public CompletableFuture<Optional<ClaimedItem>> pollAsync(Duration timeout) {
         return pending(timeout, dispatcher::poll);
     }
@@ -173,7 +177,7 @@ public final class WorkQueue implements AutoCloseable {
                 counted.get(3).count());
     }
 
-    /** The items that were given up after too many attempts. */
+    /** Returns the dead-letter queue, which holds the items that have failed too many times. */
     public DeadLetterQueue deadLetters() {
         return new DeadLetterQueue(context);
     }
@@ -214,7 +218,7 @@ public final class WorkQueue implements AutoCloseable {
         return closed;
     }
 
-    /** Ends all pending calls of this object. Items and claims stay as they are. Idempotent. */
+    /** Fails all pending calls of this instance. Items and claims are not affected. This method is idempotent. */
     @Override
     public void close() {
         closed = true;

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Several workers that process the items of a {@link WorkQueue}, each one item at a time. Thread-safe. */
+/**
+ * A pool of workers that process the items of a {@link WorkQueue}. Each worker processes one item at a time. This class
+ * is thread-safe.
+ */
 public final class WorkerPool implements AutoCloseable {
     /** Longer than a healthy cluster needs for a claim and its release. */
     private static final int SETTLE_SECONDS = 5;
@@ -37,16 +40,19 @@ public final class WorkerPool implements AutoCloseable {
         return queue.session().client().dispatcher().dispatch(settled).thenCompose(done -> terminated());
     }
 
-    /** Completes when all workers have stopped. Fails if they stopped because the session has ended. */
+    /**
+     * Returns a future that completes when all workers have stopped. The future fails if the workers stopped because
+     * the session ended.
+     */
     public CompletableFuture<Void> terminated() {
         return CompletableFuture.allOf(
                 workers.stream().map(worker -> worker.ended).toArray(CompletableFuture[]::new));
     }
 
     /**
-     * Stops taking items, and waits until the current ones are processed. Close the session afterwards.
+     * Stops taking items, and waits until the items in progress are processed. Close the pool before its session.
      *
-     * @throws IllegalStateException if a handler of this pool calls it, which would wait for itself
+     * @throws IllegalStateException if called from a handler of this pool, because the handler would wait for itself
      */
     @Override
     public void close() {

@@ -43,17 +43,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that exists while this program runs.
+ * A key that is bound to a session and is recreated when necessary, so that it exists while this process runs.
  *
- * <p><b>Guarantee.</b> While the session has a lease and the cluster can be reached, the key exists with the newest
- * value. It is written again after a lost lease was replaced, and after somebody deleted it. A key that somebody else
- * owns is never overwritten. After {@link #close}, no request that the network has delayed brings the key back.
+ * <p><b>Guarantee.</b> While the session has a lease and the cluster is reachable, the key exists with the latest
+ * value. The key is written again after a lost lease is replaced, and after another client deletes the key. A key that
+ * another client owns is never overwritten, except by {@link #takeOver}. After {@link #close}, a request that was
+ * delayed in the network cannot recreate the key.
  *
- * <p><b>Limits.</b> With {@link Session#open}, the key is gone for good when the lease is lost. If the user may not
- * write {@code pharos/fence/}, a lost response ends the lease, and a delayed request can bring the key back until that
- * lease has expired.
+ * <p><b>Limits.</b> With a session from {@link Session#open}, the key is permanently gone when the lease is lost. If
+ * the user has no permission to write under {@code pharos/fence/}, a lost response ends the lease, and a delayed
+ * request can recreate the key until that lease has expired.
  *
- * <p>Thread-safe. One write is in flight at a time.
+ * <p>This class is thread-safe. At most one write is in flight at a time.
  */
 public final class PersistentKey implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PersistentKey.class.getName());
@@ -142,17 +143,20 @@ public final class PersistentKey implements AutoCloseable {
         watcher.whenCreated(() -> runSoon(this::verifyUnlessWatched));
     }
 
-    /** Starts to keep the key, without waiting for the first write; see {@link #whenPresent}. */
+    /** Starts maintaining the key, without waiting for the first write; see {@link #whenPresent}. */
     public static PersistentKey start(Session session, String key, String value) {
         return start(session, Bytes.fromUtf8(key), Bytes.fromUtf8(value));
     }
 
-    /** Starts to keep the key, without waiting for the first write; see {@link #whenPresent}. */
+    /** Starts maintaining the key, without waiting for the first write; see {@link #whenPresent}. */
     public static PersistentKey start(Session session, Bytes key, Bytes value) {
         return new PersistentKey(session, new OwnWriteTracker(key, false), value, List.of(WriteFence.SHARED_PREFIX));
     }
 
-    /** Starts to keep the key, and first overwrites whatever is there. The previous owner then leaves the key alone. */
+    /**
+     * Starts maintaining the key, and overwrites it even if another client owns it. The previous owner then stops
+     * writing the key.
+     */
     public static PersistentKey takeOver(Session session, Bytes key, Bytes value) {
         return new PersistentKey(session, new OwnWriteTracker(key, true), value, List.of(WriteFence.SHARED_PREFIX));
     }
@@ -172,7 +176,7 @@ public final class PersistentKey implements AutoCloseable {
         update(Bytes.fromUtf8(newValue));
     }
 
-    /** Changes the value. If updates follow each other quickly, only the last one may be written. */
+    /** Changes the value in the background. If updates arrive in quick succession, all but the last may be skipped. */
     public synchronized void update(Bytes newValue) {
         if (state == PersistentKeyState.CLOSED) {
             throw new IllegalStateException("the key is closed");
@@ -187,8 +191,8 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /**
-     * Completes when the current value is written, with the revision of that write. Fails when the key is closed or the
-     * session has ended.
+     * Returns a future that completes when the current value is written, with the revision of that write. The future
+     * fails if the key is closed or the session has ended.
      */
     public synchronized CompletableFuture<Long> whenPresent() {
         checkLease();
@@ -196,8 +200,9 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /**
-     * Returns the servers' reason if they refuse the key or its lease, for example because a grant is missing or the
-     * store is full. The key may then be missing, or have an older value. It is still tried every few seconds.
+     * Returns the reason if the servers reject the write or the lease request, for example because a permission is
+     * missing or the store is full. In that case, the key may be missing or have an older value. The request is retried
+     * every few seconds.
      */
     public synchronized Optional<String> refusal() {
         return lease == null ? session.refusal() : writeRefusal.filter(reason -> state == PersistentKeyState.PENDING);
@@ -409,8 +414,8 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /**
-     * Deletes the key if this program owns it. Waits for that at most two seconds; if no server can be reached, the
-     * deletion continues in the background, and the key disappears with its lease at the latest.
+     * Deletes the key if this instance owns it, and waits up to two seconds for the deletion. If no server is
+     * reachable, the deletion continues in the background. At the latest, the key disappears when its lease expires.
      */
     @Override
     public void close() {
@@ -425,8 +430,8 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /**
-     * Like {@link #close}, but doesn't wait. The future completes when the key is deleted or the session has ended.
-     * Until then, nothing else may keep this key with the same session.
+     * Asynchronous variant of {@link #close}. The future completes when the key is deleted or the session has ended.
+     * Until then, do not start another {@code PersistentKey} for the same key with the same session.
      */
     public CompletableFuture<Void> closeAsync() {
         startClosing();

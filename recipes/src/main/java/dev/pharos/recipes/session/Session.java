@@ -23,33 +23,34 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease that is renewed while this program runs and reaches the cluster. Locks, leaderships and keys that are bound
- * to the session exist as long. After a crash or a long interruption they disappear, about one TTL after the last
- * renewal.
+ * A lease that is renewed automatically while this process is running and can reach the cluster. Locks, leaderships and
+ * keys that are bound to the session exist as long as the lease does. After a crash or a long disconnection, they
+ * disappear about one TTL after the last renewal.
  *
- * <p>Use {@link #openRecovering} for locks, elections, queues and everything else in a program that keeps running: it
- * gets a new lease after a loss. A session of {@link #open} ends with its first lease.
+ * <p>In a long-running process, use {@link #openRecovering} for locks, elections, queues and all other recipes. Such a
+ * session obtains a new lease after a loss. A session from {@link #open} ends when its first lease is lost.
  *
- * <p><b>Guarantee.</b> This program learns that the lease is lost before the cluster expires it, unless the program
- * itself was paused. {@link KeepAliveLease#remaining()} is right even then, as soon as the program runs again.
+ * <p><b>Guarantee.</b> The application learns that the lease is lost before the cluster expires the lease, unless the
+ * process itself was paused. Even after a pause, {@link KeepAliveLease#remaining()} is correct as soon as the process
+ * resumes.
  *
- * <p><b>Limit.</b> Work that continues after the loss isn't stopped. Guard its writes with the condition that the
- * recipe offers.
+ * <p><b>Limit.</b> The session does not stop work that continues after the loss. Guard the writes of such work with the
+ * condition that the recipe provides.
  *
- * <p><b>Design.</b> The client renews the lease; the session decides what follows a loss. It holds at most one lease,
- * and has at most one request for a lease in flight, which it repeats with a backoff.
+ * <p><b>Design.</b> The client renews the lease, and the session decides what happens after a loss. A session holds at
+ * most one lease, and has at most one lease request in flight, which it retries with a backoff.
  *
  * <pre>
  *   open:            lease --lost--&gt; ended
  *   openRecovering:  no lease --granted--&gt; lease --lost--&gt; no lease
  * </pre>
  *
- * <p>The state changes under the session's monitor. Calls of the listeners are queued there too, so they arrive on
+ * <p>The state changes under the session's monitor. Listener calls are queued under the same monitor, so they run on
  * callback threads in the order of the changes, one at a time. Futures are completed outside the monitor, because they
- * run the code of their callers. The recipes of a session also share its write fences, so a write that finds the lease
- * gone reports the loss without waiting for the next renewal.
+ * run the code of their callers. The recipes of a session also share its write fences, so a write that finds that the
+ * lease is gone reports the loss without waiting for the next renewal.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class Session implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Session.class.getName());
@@ -102,10 +103,10 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Opens a session that ends when its lease is lost, for a single job that must not continue after that. Waits until
-     * the lease is granted.
+     * Opens a session that ends when its lease is lost. Use this method for a single job that must not continue after
+     * such a loss. Blocks until the lease is granted.
      *
-     * @param ttl how long the lease lives after the last renewal; whole seconds
+     * @param ttl how long the lease lasts after the last renewal, in whole seconds
      * @throws CallFailedException if no server grants a lease
      */
     public static Session open(Client client, Duration ttl) {
@@ -115,20 +116,20 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Opens a session that gets a new lease after each loss, until it is closed. Whatever was bound to the old lease is
-     * lost, and can be acquired again. Doesn't wait: if no server can be reached yet, or they refuse, the first lease
-     * comes later.
+     * Opens a session that obtains a new lease after each loss, until the session is closed. Everything that was bound
+     * to the old lease is lost, and can be acquired again. This method does not block. If no server is reachable yet,
+     * or the servers reject the request, the session keeps retrying in the background.
      *
-     * @param ttl how long a lease lives after the last renewal; whole seconds
+     * @param ttl how long a lease lasts after the last renewal, in whole seconds
      */
     public static Session openRecovering(Client client, Duration ttl) {
         return openWithoutWaiting(client, ttl, OnLoss.REPLACE);
     }
 
     /**
-     * Like {@link #openRecovering}, but goes on with a lost lease if the cluster still has it, as after a restart of
-     * all members. A fleet then needn't write all its keys again. Only for {@link PersistentKey}: a lock whose holder
-     * has given it up would stay for ever.
+     * Like {@link #openRecovering}, but resumes a lost lease if the cluster still has it, for example after a restart
+     * of all members. The clients then do not need to write all their keys again. Use this method only for
+     * {@link PersistentKey}, because a lock that its holder has given up would stay locked indefinitely.
      *
      * @hidden
      */
@@ -147,15 +148,15 @@ public final class Session implements AutoCloseable {
         return client;
     }
 
-    /** How long a lease lives after the last renewal. */
+    /** Returns how long a lease lasts after the last renewal. */
     public Duration ttl() {
         return ttl;
     }
 
     /**
-     * The current lease.
+     * Returns the current lease.
      *
-     * @throws SessionLostException if there is none; the message has the reason
+     * @throws SessionLostException if the session has no lease. The message gives the reason
      */
     public KeepAliveLease lease() {
         KeepAliveLease current = current();
@@ -182,7 +183,7 @@ public final class Session implements AutoCloseable {
                 : new SessionLostException("the session has no lease yet; it was requested from " + client.endpoints());
     }
 
-    /** Why the last lease request failed, if there is no lease now for that reason. */
+    /** Returns the failure of the last lease request, if that failure is why the session currently has no lease. */
     public synchronized Optional<SessionLostException> requestFailure() {
         return Optional.ofNullable(requestFailure);
     }
@@ -225,15 +226,16 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Completes with the current lease, or with the next one. Fails with {@link SessionLostException} if none follows.
+     * Returns a future that completes with the current lease or, if there is none, with the next lease. The future
+     * fails with {@link SessionLostException} if the session ends without another lease.
      */
     public synchronized CompletableFuture<KeepAliveLease> leaseAsync() {
         return lease.copy();
     }
 
     /**
-     * Like {@link #leaseAsync}, but waits only for the lease request in flight. Fails if that request fails, or if the
-     * last one has just failed.
+     * Like {@link #leaseAsync}, but waits only for the lease request in flight. The future fails if that request fails,
+     * or if the last request has failed and has not been retried yet.
      */
     public synchronized CompletableFuture<KeepAliveLease> tryLeaseAsync() {
         return (lease.isDone() ? lease : request).copy();
@@ -245,8 +247,8 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Calls the listener for the current lease, for each later one, and for the end of the session, even if that was
-     * earlier.
+     * Calls the listener for the current lease, for each later lease, and for the end of the session. The end is
+     * reported even if the session ended before this call.
      */
     public synchronized Subscription addListener(SessionListener listener) {
         listeners.add(listener);
@@ -346,7 +348,7 @@ public final class Session implements AutoCloseable {
         return closed;
     }
 
-    /** Whether the session has no lease and gets none any more. */
+    /** Returns whether the session has ended, which means that it has no lease and will not obtain another. */
     public synchronized boolean isEnded() {
         return lease.isCompletedExceptionally();
     }
@@ -422,7 +424,7 @@ public final class Session implements AutoCloseable {
         return CompletableFuture.failedFuture(new SessionLostException("the session has ended: " + reason));
     }
 
-    /** Revokes the lease, and so deletes everything that is bound to it. Idempotent. */
+    /** Revokes the lease, which deletes everything that is bound to it. This method is idempotent. */
     @Override
     public void close() {
         KeepAliveLease toRevoke;

@@ -3,17 +3,17 @@ package dev.pharos.recipes.session;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 
-/** Listener for the leases of a session. One call is made at a time, on callback threads. */
+/** A listener for the leases of a session. Its methods are called on callback threads, one call at a time. */
 public interface SessionListener {
-    /** The session has a lease. Write keys now that should be bound to it. */
+    /** Called when the session has obtained a lease. Use this call to write keys that should be bound to the lease. */
     void onLeaseGranted(KeepAliveLease lease);
 
-    /** The lease is lost, or may be, and the keys that were bound to it with it. */
+    /** Called when the lease is lost or may be lost, together with the keys that were bound to it. */
     void onLeaseLost(KeepAliveLease lease, LeaseLossReason reason);
 
-    /** A request for a lease has failed, and will be repeated; {@link Session#requestFailure} says why. */
+    /** Called when a lease request has failed and will be retried. {@link Session#requestFailure} has the reason. */
     default void onRequestFailed() {}
 
-    /** No further lease follows: the session was closed, or its only lease is lost. */
+    /** Called when no further lease will follow, because the session was closed or its only lease was lost. */
     default void onSessionEnded() {}
 }

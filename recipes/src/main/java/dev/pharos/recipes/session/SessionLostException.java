@@ -5,7 +5,7 @@ import dev.pharos.wire.Internal;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 
-/** The session's lease is lost, or may be, and everything that was bound to it with it. */
+/** Thrown when a session has no lease, or its lease may be lost, together with everything that was bound to it. */
 public final class SessionLostException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

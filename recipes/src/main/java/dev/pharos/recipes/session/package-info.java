@@ -1,6 +1,6 @@
 /**
- * {@link Session}, a lease that the client renews while the program runs, and {@link PersistentKey}, a key that exists
- * as long. Recipes bind to a session whatever must disappear when its owner dies.
+ * Provides {@link Session}, a lease that the client renews while the process runs, and {@link PersistentKey}, a key
+ * that exists for the same time. Recipes use a session for every key that must disappear when its owner crashes.
  */
 @NullMarked
 package dev.pharos.recipes.session;

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.stm;
 
-/** A guard condition of the transaction doesn't hold any more. Nothing was written. */
+/** Thrown when a guard condition of a transaction is no longer true. Nothing was written. */
 public final class GuardFailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

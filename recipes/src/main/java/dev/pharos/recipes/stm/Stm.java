@@ -22,9 +22,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Software transactional memory: transactions as plain code. A function reads and writes keys, and all of it is
- * committed atomically or not at all. After a conflict with another client the function runs again. A
- * transaction that keeps losing gets a turn of its own, for which the others wait.
+ * Software transactional memory, which lets you write transactions as ordinary code. A function reads and writes keys,
+ * and its writes are committed atomically. After a conflict with another client, the function runs again. A transaction
+ * that conflicts repeatedly is given a turn, during which the competing transactions wait.
  *
  * <pre>{@code
  * long left = Stm.run(client, tx -> {
@@ -34,16 +34,18 @@ import org.jspecify.annotations.Nullable;
  * });
  * }</pre>
  *
- * <p><b>Guarantee.</b> As described by the {@link IsolationLevel}, by default the strictest one. The conditions are
- * those of etcd's Go client, so transactions of both respect each other. A transaction is applied exactly once, even if
- * servers fail or a response is lost ({@link RetryingCommitter}).
+ * <p><b>Guarantee.</b> Transactions are isolated as described by the {@link IsolationLevel}, by default at the
+ * strictest level. The commit conditions are the same as in etcd's Go client, so the transactions of both clients are
+ * isolated from each other. A transaction is applied exactly once, even if servers fail or a response is lost
+ * ({@link RetryingCommitter}).
  *
- * <p><b>Limits.</b> {@link CallOutcomeUnknownException} says that nobody can find out whether the transaction was
- * applied. That happens after every lost response if no condition checks a key that is written: because nothing was
- * read, or, below the strictest level, only other keys. A transaction can have about 120 keys. The function must have
- * no side effects, because it may run several times.
+ * <p><b>Limits.</b> A {@link CallOutcomeUnknownException} means that it is impossible to determine whether the
+ * transaction was applied. This exception follows every lost response if no commit condition checks a key that the
+ * transaction writes. That is the case if the transaction read nothing or, below the strictest level, read only keys
+ * that it does not write. A transaction is limited to about 120 keys. The function must have no side effects, because
+ * it may run several times.
  *
- * <p>Immutable and thread-safe.
+ * <p>This class is immutable and thread-safe.
  */
 public final class Stm {
     private static final int DEFAULT_MAX_ATTEMPTS = 100;
@@ -74,7 +76,7 @@ public final class Stm {
         return new Stm(client, level, maxAttempts, guards);
     }
 
-    /** The maximum number of attempts that fail because of a conflict; 100 by default. */
+    /** Returns a copy with this limit on the number of attempts that fail with a conflict. The default is 100. */
     public Stm withMaxAttempts(int max) {
         if (max < 1) {
             throw new IllegalArgumentException("the number of attempts must be at least 1, not " + max);
@@ -82,26 +84,29 @@ public final class Stm {
         return new Stm(client, isolation, max, guards);
     }
 
-    /** Commits only while these conditions hold, such as the guard of a lock or a leadership. */
+    /**
+     * Returns a copy that commits only while the given conditions are true, such as the guard of a lock or a
+     * leadership. The conditions replace any earlier guards.
+     */
     public Stm withGuard(Compare... conditions) {
         return new Stm(client, isolation, maxAttempts, List.of(conditions));
     }
 
     /**
-     * Runs the function until its changes are committed. If the function throws, the exception is thrown, and nothing
-     * is written.
+     * Runs the function, and runs it again after each conflict, until its changes are committed. If the function
+     * throws, the exception is propagated to the caller, and nothing is written.
      *
      * @return the result of the last run
-     * @throws WriteConflictException if other clients wrote in between at every attempt
-     * @throws GuardFailedException if a guard condition doesn't hold
+     * @throws WriteConflictException if every attempt conflicted with a write of another client
+     * @throws GuardFailedException if a guard condition is false
      */
     public <R extends @Nullable Object> R run(Function<Transaction, R> function) {
         return run(function, () -> true);
     }
 
     /**
-     * Asynchronous variant of {@link #run(Function)}; the function runs on a callback thread. After the future is
-     * cancelled, nothing is committed.
+     * Asynchronous variant of {@link #run(Function)}. The function runs on a callback thread. Cancelling the future
+     * prevents a commit that has not started yet, but does not stop a commit that is in progress.
      */
     public <R extends @Nullable Object> CompletableFuture<R> runAsync(Function<Transaction, R> function) {
         CompletableFuture<R> result = new CompletableFuture<>();

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The view of the store for a function of {@link Stm}. Reads include the transaction's own writes. Writes are buffered
- * until the function returns. Belongs to the thread that runs the function, while it runs.
+ * The view of the store that {@link Stm} passes to a function. Reads see the transaction's own writes. Writes are
+ * buffered until the function returns. An instance may be used only while the function runs, and only by its thread.
  */
 public final class Transaction {
     final ReadSet readSet;

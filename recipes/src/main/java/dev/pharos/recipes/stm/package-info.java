@@ -1,6 +1,6 @@
 /**
- * {@code Stm}, software transactional memory: a function reads and writes keys, and all of it is committed as one
- * transaction.
+ * Provides {@code Stm}, software transactional memory. A function reads and writes keys, and its writes are committed
+ * as one transaction.
  *
  * <pre>
  *   run the function: read keys, buffer writes --&gt; commit if no key has changed --&gt; done
@@ -8,8 +8,8 @@
  *     +-------------------- conflict -------------------+
  * </pre>
  *
- * <p>Threads: the function runs on the calling thread, or on a callback thread, and its {@code Transaction} belongs to
- * that thread.
+ * <p>The function runs on the calling thread or, with {@code runAsync}, on a callback thread. Only that thread may use
+ * the {@code Transaction}.
  */
 @NullMarked
 package dev.pharos.recipes.stm;

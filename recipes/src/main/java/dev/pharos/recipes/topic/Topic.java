@@ -37,7 +37,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic with publish and subscribe. Messages are stored, so subscribers that come later get them, too.
+ * A publish-subscribe topic. Messages are stored, so subscribers can also receive messages that were published before
+ * they subscribed.
  *
  * <pre>{@code
  * Topic orders = Topic.of(client, "topics/orders");
@@ -45,16 +46,17 @@ import org.jspecify.annotations.Nullable;
  * orders.publish("17 apples");
  * }</pre>
  *
- * <p><b>Guarantee.</b> All subscribers get the same messages in the same order, that of their offsets. A message is
- * published exactly once, even if its response is lost. A consumer group keeps its offset, whichever member consumes
- * and even if none does. It gets every message at least once, or an {@link OffsetGap} instead.
+ * <p><b>Guarantee.</b> All subscribers receive the same messages, in the order of their offsets. A message is published
+ * exactly once, even if the response is lost. A consumer group keeps its offset when another member takes over, and
+ * also while it has no members. A group receives every message at least once, or an {@link OffsetGap} in its place.
  *
- * <p><b>Limits.</b> One member of a group consumes at a time. When it dies, the next one gets the last messages again,
- * and for a moment both may consume if the first one is partitioned. If that does harm, store the offset together with
- * your results, and write only if it is greater. All messages are stored in the memory and on the disk of each member;
- * see {@link TopicRetention}.
+ * <p><b>Limits.</b> Only one member of a group consumes at a time. If that member crashes, the next member receives the
+ * most recent messages again. If the first member is partitioned, both members may consume for a moment. If duplicates
+ * are harmful, store the offset together with your results, and write only if the new offset is greater. All messages
+ * are stored in memory and on disk on every cluster member; see {@link TopicRetention}.
  *
- * <p>The name of a topic must not be that of another one plus a slash and more. Thread-safe. A topic needs no closing.
+ * <p>Topic names must not be nested: if {@code orders} is a topic, {@code orders/eu} must not be one. This class is
+ * thread-safe, and instances do not need to be closed.
  */
 public final class Topic {
     private final TopicStorage storage;
@@ -70,7 +72,7 @@ public final class Topic {
     }
 
     /**
-     * Opens a topic. Writes nothing yet.
+     * Returns the topic with this name. This method writes nothing to the store.
      *
      * @param name the prefix of all keys of the topic
      */
@@ -79,9 +81,10 @@ public final class Topic {
     }
 
     /**
-     * Publishes a message. Returns its offset when it is stored.
+     * Publishes a message, waits until it is stored, and returns its offset.
      *
-     * @throws dev.pharos.client.model.CallFailedException if the servers refuse, or don't answer for 30 seconds
+     * @throws dev.pharos.client.model.CallFailedException if the servers reject the request, or don't respond for 30
+     *     seconds
      */
     public long publish(String value) {
         return publish(Bytes.fromUtf8(value));
@@ -93,7 +96,8 @@ public final class Topic {
     }
 
     /**
-     * Asynchronous variant of {@link #publish(Bytes)}. After a cancellation the message may have been published or not.
+     * Asynchronous variant of {@link #publish(Bytes)}. If the future is cancelled, the message may or may not have been
+     * published.
      */
     public CompletableFuture<Long> publishAsync(Bytes value) {
         if (SegmentRotator.isDue()) {
@@ -103,8 +107,8 @@ public final class Topic {
     }
 
     /**
-     * Subscribes without a group: the listener gets all messages from this position on, and no offset is stored.
-     * Returns when the position is known.
+     * Subscribes without a consumer group. The listener receives all messages from the given position on, and no offset
+     * is stored. This method blocks until the start position has been resolved.
      */
     public Subscription subscribe(StartPosition start, TopicListener listener) {
         TopicConsumer consumer = new TopicConsumer(storage, listener, offset -> {}, listener::onEnd);
@@ -113,11 +117,13 @@ public final class Topic {
     }
 
     /**
-     * Subscribes as a member of a consumer group. One member at a time gets the messages; the others take over when it
-     * leaves or dies. A new group starts with the oldest stored message. Returns when the group exists; from then on
-     * its unread messages are deleted only because of their age or number.
+     * Subscribes as a member of a consumer group. One member at a time receives the messages, and another member takes
+     * over when that member leaves or crashes. A new group starts with the oldest stored message.
      *
-     * @param session when it loses its lease, another member takes over
+     * <p>This method blocks until the group exists. From then on, messages that the group has not consumed are deleted
+     * only when they exceed the retention's maximum age or number of messages.
+     *
+     * @param session the session of this member. If the session loses its lease, another member takes over
      */
     public Subscription subscribe(Session session, String group, TopicListener listener) {
         Bytes offsetKey = Bytes.fromUtf8(keys.groupKey(group));
@@ -140,7 +146,7 @@ public final class Topic {
         };
     }
 
-    /** All consumer groups, each with the offset of its last delivered message. */
+    /** Returns all consumer groups, each with the offset of its last delivered message. */
     public Map<String, Long> groupOffsets() {
         Map<String, Long> groups = new TreeMap<>();
         storage.client().kv().get(Get.prefix(keys.groupsPrefix())).keyValues().forEach(pair -> {
@@ -171,7 +177,10 @@ public final class Topic {
         return TopicStorage.retention(storage.client().kv().get(Get.key(keys.retentionKey())));
     }
 
-    /** Deletes messages that retention doesn't keep. Publishers do this by themselves, about once in 200 messages. */
+    /**
+     * Deletes the messages that are outside the retention limits. Publishers do this automatically, about once every
+     * 200 messages.
+     */
     public void trim() {
         Futures.await(rotator.rotate());
     }

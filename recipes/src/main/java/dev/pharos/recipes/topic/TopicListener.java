@@ -1,17 +1,23 @@
 package dev.pharos.recipes.topic;
 
 /**
- * Listener of a {@link Topic}. It gets one call at a time, in order, and may block; new messages wait in the store
- * meanwhile.
+ * A listener of a {@link Topic}. Its methods are called in order, one call at a time. A method may block, in which case
+ * new messages wait in the store.
  */
 @FunctionalInterface
 public interface TopicListener {
-    /** Called with each message. If it throws, the same message is delivered again after a pause, before any other. */
+    /**
+     * Called for each message. If this method throws, the message is redelivered after a delay, before any later
+     * message.
+     */
     void onMessage(TopicMessage message) throws Exception;
 
     /** Called before the next message if some messages were deleted before they were delivered. */
     default void onGap(OffsetGap gap) {}
 
-    /** Called when no message follows: the servers refuse, or the session has ended. Not called after closing. */
+    /**
+     * Called when the subscription ends because the servers reject its requests or the session has ended. This method
+     * is not called after the subscription is closed.
+     */
     default void onEnd(Throwable reason) {}
 }

@@ -5,6 +5,6 @@ import dev.pharos.wire.value.Bytes;
 /**
  * A published message.
  *
- * @param offset the revision of the store at which it was written; offsets grow, but not by one
+ * @param offset the store revision at which the message was written. Offsets increase, but are not consecutive
  */
 public record TopicMessage(long offset, Bytes value) {}

@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Retention of a {@link Topic}: how long messages are stored. Whole segments of up to a thousand messages are deleted,
- * so messages may stay a little longer.
+ * The retention policy of a {@link Topic}, which determines how long messages are stored. Messages are deleted in whole
+ * segments of up to 1,000 messages, so a message may be kept a little longer than these limits.
  *
  * @param maxAgeConsumed how long a message is kept after every group has consumed it
  * @param maxAge how long a message is kept at most, consumed or not
@@ -18,7 +18,7 @@ public record TopicRetention(Duration maxAgeConsumed, Duration maxAge, long maxM
 
     private static final TopicRetention DEFAULT = new TopicRetention(Duration.ofDays(1), FOREVER, 100_000);
 
-    /** One day for consumed messages, no age limit, and 100,000 messages. */
+    /** Returns the defaults: one day for consumed messages, no limit on the age of others, and 100,000 messages. */
     public static TopicRetention defaults() {
         return DEFAULT;
     }

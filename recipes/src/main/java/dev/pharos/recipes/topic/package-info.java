@@ -1,6 +1,6 @@
 /**
- * {@code Topic}: publish and subscribe with stored messages. All subscribers get the same messages in the same order,
- * now or later.
+ * Provides {@code Topic}, which implements publish-subscribe with stored messages. All subscribers receive the same
+ * messages in the same order, including subscribers that join later.
  *
  * <pre>
  *   segment 7                        segment 8                 (closed by the one after it)
@@ -8,7 +8,8 @@
  *       ^ oldest is deleted first          ^ offset of a group      ^ watch
  * </pre>
  *
- * <p>Threads: any thread may call. Listeners are called on callback threads, each with one message at a time.
+ * <p>The classes are thread-safe. Listeners are called on callback threads, and each listener receives one message at a
+ * time.
  */
 @NullMarked
 package dev.pharos.recipes.topic;
