@@ -45,7 +45,7 @@ import java.util.regex.Pattern;
  * {@link dev.pharos.discovery.http.DiscoveryHttpClient} for HTTP calls. Health checks are part of the
  * {@link RegistrationRequest}.
  *
- * <p>Thread-safe. A program needs one.
+ * <p>This class is thread-safe, and an application needs only one instance.
  */
 public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
     private static final Pattern NAME_IN_SITE = Pattern.compile("(.+)\\.service\\.([^.]+)\\.pharos");
@@ -85,48 +85,55 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         return of(client, DiscoveryOptions.defaults());
     }
 
-    /** Creates a discovery client on top of the application's etcd client, which stays open when this one is closed. */
+    /**
+     * Creates a discovery client that uses an existing client. Closing the discovery client does not close that client.
+     */
     public static DiscoveryClient of(Client client, DiscoveryOptions options) {
         return new DiscoveryClient(client, false, options);
     }
 
     /**
-     * Registers this program as an instance of a service, with this machine's address and the port at which the program
-     * listens. Doesn't block, and works while the registry is unavailable.
+     * Registers this application as an instance of a service, with the address of this machine and the port on which
+     * the application listens. This method does not block, and works while the registry is unavailable.
      *
-     * <p>Start the server first. If the program doesn't listen yet, the instance becomes available as soon as it does.
-     * If {@code server.port}, {@code SERVER_PORT} or {@code PORT} names a port, that one is registered. If the program
-     * listens at several ports, pass the port.
+     * <p>Start your server first. If the application is not listening yet, the instance becomes available as soon as it
+     * listens. If {@code server.port}, {@code SERVER_PORT} or {@code PORT} specifies a port, that port is registered.
+     * If the application listens on several ports, pass the port explicitly.
      *
-     * @param ttl how long a dead instance stays registered; whole seconds
+     * @param ttl how long the instance stays registered after a crash, in whole seconds
      */
     public Registration register(String service, Duration ttl) {
         return register(RegistrationRequest.of(service).withTtl(ttl));
     }
 
-    /** Registers this program with this port. */
+    /** Registers this application as an instance of a service, with the given port. */
     public Registration register(String service, int port, Duration ttl) {
         return register(RegistrationRequest.of(service)
                 .withPort(RegistrationRequest.MAIN_PORT, port)
                 .withTtl(ttl));
     }
 
-    /** Registers an instance with all options. The instances of this client share a lease if their TTL is the same. */
+    /**
+     * Registers the instance that the request describes. Registrations of this client that have the same TTL share a
+     * lease.
+     */
     public Registration register(RegistrationRequest request) {
         Registration registration = Registration.start(client, sessions, keys, request, options.metrics());
         acks.onRegistered();
         return registration;
     }
 
-    /** Returns the address under which this machine is registered, and why. */
+    /** Returns the address under which this machine is registered, and how the address was detected. */
     public AdvertisedAddress advertisedAddress() {
         return AdvertisedAddress.detect(client.endpoints());
     }
 
     /**
-     * Returns the view of a service. The first call starts to watch the service, until this client is closed.
+     * Returns the view of a service. The first call starts a watch on the service, which runs until this client is
+     * closed.
      *
-     * @param name such as {@code orders}; or {@code orders.service.a.pharos} for {@code service("orders", "a")}
+     * @param name the service name, such as {@code orders}. The name {@code orders.service.a.pharos} is equivalent to
+     *     calling {@code service("orders", "a")}
      */
     @Override
     public ServiceView service(String name) {
@@ -134,8 +141,9 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
     }
 
     /**
-     * Returns the view of a service in one site, whatever its settings for failover are. This site must import from
-     * that one, or be that one by {@link DiscoveryOptions#withSite}.
+     * Returns the view of a service in one specific site, regardless of the service's failover settings. The given site
+     * must be either a site from which the local site imports, or the local site as named by
+     * {@link DiscoveryOptions#withSite}.
      */
     public ServiceView service(String name, String site) {
         return service(name + ".service." + new SiteKeys(site).site() + ".pharos");
@@ -179,7 +187,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         return () -> acks.remove(prefix);
     }
 
-    /** Returns how up to date this program's view of each service is, for a health page. */
+    /** Returns how up to date this client's view of each service is, for a health page. */
     public DiscoveryHealth health() {
         Map<String, ServiceStats> stats = new HashMap<>();
         views.forEach((name, view) -> stats.put(name, view.stats()));
@@ -200,12 +208,15 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
                 catalogOptions(options.cacheDirectory().map(folder -> folder.resolve("all.services"))));
     }
 
-    /** Returns the operations for operators; {@code bin/pharos services} is their command line. */
+    /** Returns the administrative operations, which are also available as {@code bin/pharos services}. */
     public DiscoveryAdmin admin() {
         return new DiscoveryAdmin(client.kv(), client.leases(), keys);
     }
 
-    /** Returns a client for services in the format of etcd's Go package {@code naming}; closed with this one. */
+    /**
+     * Returns a client for services in the format of etcd's Go package {@code naming}. The returned client is closed
+     * together with this client.
+     */
     public EtcdNamingClient etcdNaming() {
         return etcdNaming;
     }
@@ -215,7 +226,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         return "DiscoveryClient at " + client.endpoints() + ", services: " + new TreeMap<>(views).values();
     }
 
-    /** Stops watching services. Close registrations before this client. */
+    /** Stops watching services. Close all registrations before you close this client. */
     @Override
     public void close() {
         views.values().forEach(ServiceView::close);

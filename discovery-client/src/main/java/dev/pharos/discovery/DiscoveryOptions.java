@@ -10,18 +10,19 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Options of a {@link DiscoveryClient}. Immutable.
+ * Immutable options of a {@link DiscoveryClient}.
  *
- * @param keys the key names in the registry
- * @param selfPreservation when instances are kept although the registry lost them
- * @param loadBalancer how instances are picked by default
- * @param cacheDirectory where each watched service is cached, so that a program can start while the registry is
- *     unavailable; the folder must exist and belong to this program alone
+ * @param keys the layout of the keys in the registry
+ * @param selfPreservation when to keep instances that the registry has lost
+ * @param loadBalancer the options of the default load balancer
+ * @param cacheDirectory the directory in which watched services are cached, so that the application can start while the
+ *     registry is unavailable. The directory must exist, and no other process may use it
  * @param acks whether this consumer acknowledges draining instances
- * @param metrics receives the metrics
- * @param site the name of the site that this program runs in; needed only by programs that name it in a call
- * @param maxServiceBytes the memory for the records of one service; records beyond it are ignored. The default of 32
- *     MiB is enough for about 18,000 instances with a few attributes each
+ * @param metrics the receiver of the metrics
+ * @param site the name of the site in which this application runs. It is required only if the application refers to its
+ *     own site by name
+ * @param maxServiceBytes the memory limit for the records of one service. Records beyond the limit are ignored. The
+ *     default of 32 MiB is enough for about 18,000 instances with a few attributes each
  */
 public record DiscoveryOptions(
         DiscoveryKeys keys,
@@ -48,16 +49,16 @@ public record DiscoveryOptions(
         }
     }
 
-    /** The default settings. */
+    /** Returns the default options. */
     public static DiscoveryOptions defaults() {
         return DEFAULT;
     }
 
     /** Whether a consumer acknowledges draining instances. */
     public enum DrainAcks {
-        /** Writes the revision that it has processed, so that draining instances can stop as soon as possible. */
+        /** The consumer writes the revision it has processed, so that draining instances can stop without delay. */
         ON,
-        /** Only reads. Draining instances then wait for their whole drain timeout. */
+        /** The consumer only reads. Draining instances then wait for their full drain timeout. */
         OFF
     }
 
@@ -85,7 +86,7 @@ public record DiscoveryOptions(
                 keys, selfPreservation, loadBalancer, cacheDirectory, DrainAcks.OFF, metrics, site, maxServiceBytes);
     }
 
-    /** Sets where metrics go; see {@code dev.pharos.discovery.metrics}. */
+    /** Sets the receiver of the metrics. The package {@code dev.pharos.discovery.metrics} has implementations. */
     public DiscoveryOptions withMetrics(DiscoveryMetrics recorder) {
         return new DiscoveryOptions(
                 keys, selfPreservation, loadBalancer, cacheDirectory, acks, recorder, site, maxServiceBytes);

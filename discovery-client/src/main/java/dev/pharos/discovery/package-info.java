@@ -1,4 +1,4 @@
-/** {@code DiscoveryClient}, the entry point to register and find services. */
+/** Provides {@code DiscoveryClient}, the entry point for registering and finding services. */
 @NullMarked
 package dev.pharos.discovery;
 

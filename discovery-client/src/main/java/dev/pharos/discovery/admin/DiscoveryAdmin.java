@@ -22,10 +22,11 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * Administration of services: overrides the status and weight of instances, and changes service settings. Consumers
- * apply a change at once while they reach the registry. Concurrent changes of the same key are merged, so none is lost.
+ * Administrative operations that override the status and weight of instances and change the settings of services.
+ * Consumers that are connected to the registry apply a change immediately. Concurrent changes to the same key are
+ * merged, so no change is lost.
  *
- * <p>Thread-safe. Each call blocks until the registry answers.
+ * <p>This class is thread-safe. Each call blocks until the registry responds.
  */
 public final class DiscoveryAdmin {
     private static final int MAX_ATTEMPTS = 20;
@@ -43,19 +44,20 @@ public final class DiscoveryAdmin {
     }
 
     /**
-     * Overrides what an instance registered, until {@link #clearOverride}. Values of an earlier override that this one
-     * doesn't set stay in force.
+     * Overrides the values that an instance registered, until {@link #clearOverride} is called. If an earlier override
+     * set values that the new override does not set, those values remain in effect.
      *
-     * @return the revision from which on the override applies
+     * @return the revision at which the override takes effect
      */
     public long override(String service, String id, InstanceOverride override) {
         return override(service, id, override, 0);
     }
 
     /**
-     * Overrides what an instance registered for a limited time. Earlier overrides of the instance end at the same time.
+     * Overrides the values that an instance registered, for a limited time. Earlier overrides of the instance expire
+     * together with the new override.
      *
-     * @param time whole seconds
+     * @param time how long the override lasts, in whole seconds
      */
     public long override(String service, String id, InstanceOverride override, Duration time) {
         return override(service, id, override, leases.grant(time));
@@ -70,7 +72,7 @@ public final class DiscoveryAdmin {
         });
     }
 
-    /** Removes the override of an instance; returns whether there was one. */
+    /** Removes the override of an instance, and returns whether an override existed. */
     public boolean clearOverride(String service, String id) {
         return kv.delete(keys.key(service, KeyType.OVERRIDE, id)).deleted() > 0;
     }

@@ -1,7 +1,7 @@
 /**
- * {@link DiscoveryAdmin}: overrides of instances and settings of services, for operators.
+ * Provides {@link DiscoveryAdmin}, with which operators override instances and change the settings of services.
  *
- * <p>Threads: any; each call blocks until the registry answers.
+ * <p>Any thread may call its methods. Each call blocks until the registry responds.
  */
 @NullMarked
 package dev.pharos.discovery.admin;

@@ -4,15 +4,16 @@ import dev.pharos.formats.registry.ServiceSettings;
 import java.time.Duration;
 
 /**
- * When self-preservation keeps lost instances of a service. The service setting {@value #SETTING} overrides
- * {@code maxLostShare} for all consumers of the service: a share from 0 to 1, or {@code off}.
+ * Options for self-preservation, which makes a consumer keep using instances when the registry loses too many of them
+ * at once. The service setting {@value #SETTING} overrides {@code maxLostShare} for all consumers of the service. Its
+ * value is a fraction from 0 to 1, or {@code off}.
  *
- * @param maxLostShare the share of instances, from 0 to 1, that may be lost within the window; if more are lost, all
- *     are kept. 1 disables self-preservation
- * @param toleratedLosses up to this number, lost instances are always removed
- * @param window the time in which losses are added up; extended if the leases are so long that those of instances that
- *     were cut off together expire further apart
- * @param holdTime how long lost instances are kept at most
+ * @param maxLostShare the fraction of instances, from 0 to 1, that may be lost within the window. If more instances are
+ *     lost, all of them are kept. The value 1 disables self-preservation
+ * @param toleratedLosses the number of lost instances up to which they are always removed
+ * @param window the period over which losses are counted. The window is extended if the TTLs are so long that the
+ *     leases of instances that were disconnected together expire further apart
+ * @param holdTime the maximum time for which lost instances are kept
  */
 public record SelfPreservationOptions(double maxLostShare, int toleratedLosses, Duration window, Duration holdTime) {
     private static final SelfPreservationOptions DEFAULT =
@@ -22,12 +23,12 @@ public record SelfPreservationOptions(double maxLostShare, int toleratedLosses, 
 
     private static final String SETTING = "guard";
 
-    /** The default settings. */
+    /** Returns the default options. */
     public static SelfPreservationOptions defaults() {
         return DEFAULT;
     }
 
-    /** Switched off. */
+    /** Returns options that disable self-preservation. */
     public static SelfPreservationOptions disabled() {
         return DISABLED;
     }

@@ -30,10 +30,17 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * The instances of one service, with a client-side load balancer. The guarantee and the limit of {@link ServiceCatalog}
- * apply here, too.
+ * A local view of the instances of one service, with a client-side load balancer.
  *
- * <p>Thread-safe.
+ * <p><b>Guarantee.</b> Reads of the instances are local, do not block and never fail. The view keeps the known
+ * instances while the registry is unreachable, and after the registry has lost too many instances at once (see
+ * {@link SelfPreservationOptions}). An instance that deregisters is removed immediately, and so is a lost instance that
+ * refuses connections.
+ *
+ * <p><b>Limit.</b> A crashed instance stays in the view until its lease expires. After a mass loss, it can stay until
+ * self-preservation ends.
+ *
+ * <p>This class is thread-safe.
  */
 public final class ServiceView implements AutoCloseable {
     /** How long {@link #awaitPick} looks for the cause after its timeout. */
@@ -89,7 +96,10 @@ public final class ServiceView implements AutoCloseable {
         return catalog.snapshot(name);
     }
 
-    /** Completes when the registry has answered for the first time. Cancel the future if you give up waiting. */
+    /**
+     * Returns a future that completes when the registry has responded for the first time. Cancel the future if you stop
+     * waiting for it.
+     */
     public CompletableFuture<ServiceSnapshot> ready() {
         CompletableFuture<?> ready = catalog.ready();
         return Futures.propagateCancellation(ready, ready.thenApply(services -> snapshot()));
@@ -101,10 +111,10 @@ public final class ServiceView implements AutoCloseable {
     }
 
     /**
-     * Completes as soon as the registry has answered and an instance is available.
+     * Returns a future that completes as soon as the registry has responded and an instance is available.
      *
-     * <p>Fails with a {@link DiscoveryException} as soon as it is known why no instance is available. If the registry
-     * can't be reached, that takes a few seconds, but no longer than the timeout.
+     * <p>The future fails with a {@link DiscoveryException} as soon as it is known why no instance is available. If the
+     * registry is unreachable, that takes a few seconds, but no longer than the timeout.
      */
     public CompletableFuture<ServiceSnapshot> whenAvailable(Duration timeout) {
         if (!snapshot().available().isEmpty()) {
@@ -136,8 +146,9 @@ public final class ServiceView implements AutoCloseable {
     }
 
     /**
-     * Says why no instance is called, for error messages: the registry can't be reached, the service is unknown, or
-     * none of its instances is available. The future never fails, and completes after a few seconds at most.
+     * Determines why no instance can be called, for use in error messages. Either the registry is unreachable, the
+     * service is unknown, or none of its instances is available. The future never fails, and completes within a few
+     * seconds.
      */
     public CompletableFuture<DiscoveryException> explain() {
         ServiceSnapshot current = snapshot();
@@ -163,8 +174,8 @@ public final class ServiceView implements AutoCloseable {
     }
 
     /**
-     * Returns where the calls go, and when each other site has last confirmed its instances. Empty for a service that
-     * knows only this site.
+     * Returns how calls are distributed among sites, and when each remote site last confirmed its instances. The list
+     * is empty if the service uses only the local site.
      */
     public List<SiteShare> sites() {
         List<SiteShare> known = snapshot().sites();
@@ -183,12 +194,15 @@ public final class ServiceView implements AutoCloseable {
                 : cause;
     }
 
-    /** Completes when all changes made before this call are applied and handed to the listeners' executor. */
+    /**
+     * Returns a future that completes when all changes made before this call have been applied to this view and
+     * submitted to the executor of the listeners.
+     */
     public CompletableFuture<Void> syncAsync() {
         return catalog.syncAsync();
     }
 
-    /** Returns how old the data may be: the time since the registry last confirmed it. Normally a few seconds. */
+    /** Returns the time since the registry last confirmed the data of this view, which is normally a few seconds. */
     public Duration age() {
         return catalog.age();
     }
@@ -213,8 +227,8 @@ public final class ServiceView implements AutoCloseable {
     }
 
     /**
-     * Adds a listener, which gets the instances before and after each change, one call at a time, on callback threads.
-     * The first call gets the current instances, after an empty snapshot.
+     * Adds a listener that receives the snapshots before and after each change. The listener runs on callback threads,
+     * one call at a time. Its first call receives an empty snapshot and the current snapshot.
      */
     public Subscription addListener(BiConsumer<ServiceSnapshot, ServiceSnapshot> listener) {
         return catalog.addListener(update -> listener.accept(
@@ -223,18 +237,21 @@ public final class ServiceView implements AutoCloseable {
     }
 
     /**
-     * Picks an instance with little load, by weight. Report the call's outcome to the returned object. Empty if no
-     * instance is available, and until the registry has answered for the first time; {@link #awaitPick} waits for that.
+     * Picks a lightly loaded instance, taking weights into account. Report the outcome of your call to the returned
+     * object.
+     *
+     * <p>The result is empty if no instance is available, which includes the time before the first instances have been
+     * loaded. Use {@link #awaitPick} to wait for an instance.
      */
     public Optional<PickedInstance> pick() {
         return defaultBalancer.pick();
     }
 
     /**
-     * Picks an instance like {@link #pick()}, but waits until one is available.
+     * Picks an instance like {@link #pick()}, but waits until an instance is available.
      *
-     * @throws DiscoveryException if none is within the timeout; the message says why, and finding the cause takes up to
-     *     a second more
+     * @throws DiscoveryException if no instance becomes available within the timeout. The message states the cause,
+     *     which takes up to one more second to determine
      */
     public PickedInstance awaitPick(Duration timeout) throws InterruptedException {
         CompletableFuture<Void> available = new CompletableFuture<>();
@@ -259,7 +276,7 @@ public final class ServiceView implements AutoCloseable {
         throw new DiscoveryException(cause.reason(), message, cause);
     }
 
-    /** Picks an instance with another strategy. */
+    /** Picks an instance with the given strategy. */
     public Optional<PickedInstance> pick(LoadBalancingStrategy strategy) {
         return defaultBalancer.pick(strategy);
     }
@@ -269,7 +286,10 @@ public final class ServiceView implements AutoCloseable {
         return options;
     }
 
-    /** Creates a load balancer with other options. Reuse it: it learns from the outcomes of its calls. */
+    /**
+     * Creates a load balancer with the given options. Reuse the load balancer, because it learns from the outcomes of
+     * its calls.
+     */
     public ServiceLoadBalancer balancer(LoadBalancerOptions options) {
         return new ServiceLoadBalancer(this::snapshot, options, meter -> metrics.add(meter, label, 1));
     }

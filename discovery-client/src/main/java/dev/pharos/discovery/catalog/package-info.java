@@ -1,6 +1,6 @@
 /**
- * The services and their instances as consumers see them: {@link ServiceCatalog} of all services or one, and {@link
- * ServiceView}, which also balances calls.
+ * The consumer's side of service discovery. A {@link ServiceView} holds the instances of one service, and balances
+ * calls among them.
  */
 @NullMarked
 package dev.pharos.discovery.catalog;

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * ManagedChannel payments = GrpcDiscovery.channel(naming, "payments").usePlaintext().build();
  * }</pre>
  *
- * <p><b>Guarantee.</b> Those of {@link ServiceCatalog} for finding services, and of {@link EtcdNamingRegistration} for
- * registering them.
+ * <p><b>Guarantee.</b> The guarantees of {@link ServiceView} apply to finding services, and the guarantees of
+ * {@link EtcdNamingRegistration} apply to registering them.
  *
  * <p><b>Limit.</b> The format has an address and metadata, but no weight, zone or status, and instances can't announce
  * that they stop. If most instances of a service are stopped at once on purpose, self-preservation therefore keeps them
@@ -75,7 +75,7 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
     /**
      * Returns the view of a service.
      *
-     * @param target the name that Go programs use after {@code etcd:///}
+     * @param target the name that Go clients use after {@code etcd:///}
      */
     @Override
     public ServiceView service(String target) {
@@ -89,23 +89,24 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
     }
 
     /**
-     * Registers an address for Go programs. Doesn't block, and works while the registry is unavailable.
+     * Registers an address so that Go clients can find it. This method does not block, and works while the registry is
+     * unavailable.
      *
-     * @param address {@code host:port} at which clients reach this program
-     * @param ttl how long a dead instance stays registered; whole seconds
+     * @param address the {@code host:port} at which clients reach this application
+     * @param ttl how long the address stays registered after a crash, in whole seconds
      */
     public EtcdNamingRegistration register(String target, String address, Duration ttl) {
         return register(target, address, Map.of(), ttl);
     }
 
-    /** Registers an address with metadata, for programs that use it. */
+    /** Registers an address together with metadata that clients can read. */
     public EtcdNamingRegistration register(String target, String address, Map<String, String> metadata, Duration ttl) {
         EtcdNamingCodec codec = new EtcdNamingCodec(target);
         return new EtcdNamingRegistration(
                 client, codec.prefix() + address, EtcdNamingCodec.value(address, metadata), ttl);
     }
 
-    /** Stops watching services. Close registrations before this client. */
+    /** Stops watching services. Close all registrations before you close this client. */
     @Override
     public void close() {
         views.values().forEach(ServiceView::close);

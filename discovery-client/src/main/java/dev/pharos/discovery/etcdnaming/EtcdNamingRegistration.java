@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An address that this program keeps registered for Go programs.
+ * An address that this application keeps registered for Go clients.
  *
- * <p><b>Guarantee.</b> While this program runs and reaches the cluster, its address is registered: even after its lease
- * was lost, the whole cluster was down, or someone deleted the key.
+ * <p><b>Guarantee.</b> The address is registered as long as this application runs and can reach the cluster. The
+ * registration is restored if its lease is lost, if the whole cluster was down, or if another client deletes the key.
  *
- * <p><b>Limit.</b> Clients notice the death of a program one TTL after its last keep-alive.
+ * <p><b>Limit.</b> Clients notice that an application has crashed one TTL after its last keep-alive.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class EtcdNamingRegistration implements AutoCloseable {
     private final String name;
@@ -32,14 +32,14 @@ public final class EtcdNamingRegistration implements AutoCloseable {
         this.key = PersistentKey.takeOver(session, Bytes.fromUtf8(name), value);
     }
 
-    /** Completes when the address is written, with the revision of the write. */
+    /** Returns a future that completes with the revision of the write when the address has been written. */
     public CompletableFuture<Long> registered() {
         return key.whenPresent();
     }
 
     /**
-     * Deletes the key. Clients are notified at once, but may have just started a call: keep serving for a moment.
-     * Idempotent.
+     * Deletes the key. Clients are notified immediately, but they may have just started a call, so keep serving
+     * requests for a moment. This method is idempotent.
      */
     @Override
     public void close() {

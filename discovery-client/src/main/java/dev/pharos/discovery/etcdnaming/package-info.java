@@ -1,4 +1,7 @@
-/** {@link EtcdNamingClient}, which registers and finds services in the format of etcd's Go package {@code naming}. */
+/**
+ * Provides {@link EtcdNamingClient}, which registers and finds services in the format of etcd's Go package
+ * {@code naming}.
+ */
 @NullMarked
 package dev.pharos.discovery.etcdnaming;
 

@@ -19,24 +19,24 @@ import org.jspecify.annotations.Nullable;
  * ManagedChannel some = GrpcDiscovery.channel(discovery, "orders?zone=a&version=2").usePlaintext().build();
  * }</pre>
  *
- * <p><b>Guarantee.</b> A call goes to an instance that is available and connected, and waits while one is being
- * connected. A draining instance gets no new calls and finishes those it has. If no instance is known any more, the
- * channel keeps using the last known ones.
+ * <p><b>Guarantee.</b> A call goes to an instance that is available and connected, and waits while a connection is
+ * being established. A draining instance receives no new calls, and finishes its running calls. If no instance is known
+ * any more, the channel keeps using the last known instances.
  *
- * <p><b>Limit.</b> A call fails if its instance may have started it before it died. gRPC retries such a call only if
- * the channel's service config has a retry policy for it.
+ * <p><b>Limit.</b> A call fails if its instance crashes and may already have started to process the call. gRPC retries
+ * such a call only if the channel's service config has a retry policy for it.
  *
- * <p>Thread-safe. Shut a channel down before the discovery client from which it was created is closed.
+ * <p>This class is thread-safe. Shut down a channel before you close its discovery client.
  */
 public final class GrpcDiscovery {
     /**
-     * Call option: the strategy that picks the instance, with the load-balancing policy
-     * {@value PharosLoadBalancerProvider#NAME}.
+     * The call option that sets the strategy for picking an instance. It applies to channels that use the
+     * load-balancing policy {@value PharosLoadBalancerProvider#NAME}.
      */
     public static final CallOptions.Key<LoadBalancingStrategy> STRATEGY =
             CallOptions.Key.createWithDefault("pharos-strategy", LoadBalancingStrategy.minLoaded());
 
-    /** Attribute of each address group: its instance, for other load-balancing policies. */
+    /** The attribute that holds the instance of each address group, for use by other load-balancing policies. */
     public static final Attributes.Key<ServiceInstance> INSTANCE = Attributes.Key.create("pharos-instance");
 
     private static final int DEFAULT_PRIORITY = 5;
@@ -62,8 +62,9 @@ public final class GrpcDiscovery {
      * {@code pharos:///orders?zone=a&version=2&tag=x&port=grpc}. Register it once with
      * {@link io.grpc.NameResolverRegistry}.
      *
-     * <p>The conditions are those of {@link dev.pharos.discovery.model.InstanceFilters#matching}; one may occur several
-     * times. Without a {@code port}, the port named {@code grpc} is used, or else the main one.
+     * <p>The conditions are those of {@link dev.pharos.discovery.model.InstanceFilters#matching}. A condition may occur
+     * several times. If the target has no {@code port} condition, the port named {@code grpc} is used. If an instance
+     * has no such port, its main port is used.
      */
     public static NameResolverProvider nameResolverProvider(ServiceLocator locator) {
         return new NameResolverProvider() {

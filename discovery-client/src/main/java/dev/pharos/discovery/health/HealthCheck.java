@@ -18,9 +18,9 @@ import java.time.Duration;
  * HealthCheck.of("database", () -> { pool.ping(); return ProbeResult.passing(); }).withWorstHealth(Health.DEGRADED)
  * }</pre>
  *
- * @param name for people; unique in a monitor
+ * @param name a human-readable name, which must be unique within a monitor
  * @param interval the time between the starts of two runs, randomised by up to 10%
- * @param timeout after which a run has failed
+ * @param timeout the time after which a run counts as failed
  * @param rise how many consecutive results must be better before the health improves
  * @param fall how many consecutive results must be worse before the health declines
  * @param worstHealth the worst health that the check can report
@@ -46,41 +46,44 @@ public record HealthCheck(
     }
 
     /**
-     * Creates a check with the default options: an interval of two seconds, a timeout of one, up after two good results
-     * and down after three bad ones.
+     * Creates a check with an interval of two seconds and a timeout of one second. The health improves after two good
+     * results, and declines after three bad results.
      */
     public static HealthCheck of(String name, Probe probe) {
         return new HealthCheck(
                 name, probe, DEFAULT_INTERVAL, DEFAULT_TIMEOUT, DEFAULT_RISE, DEFAULT_FALL, Health.FAILING);
     }
 
-    /** Checks a URL: status codes from 200 to 299 pass. {@link HttpProbe} has more options. */
+    /**
+     * Creates a check that requests a URL and passes on status codes from 200 to 299. {@link HttpProbe} has more
+     * options.
+     */
     public static HealthCheck http(String url) {
         // The name is logged and published, so it must not have a password.
         return of(url.replaceFirst("//[^/]*@", "//"), HttpProbe.get(url));
     }
 
-    /** Checks whether a TCP port accepts connections. */
+    /** Creates a check that passes if a TCP port accepts connections. */
     public static HealthCheck tcp(String host, int port) {
         return of("tcp " + host + ":" + port, new TcpProbe(host, port));
     }
 
-    /** Checks the TLS handshake, and that the certificate is valid for two more weeks. */
+    /** Creates a check that passes if the TLS handshake succeeds and the certificate is valid for two more weeks. */
     public static HealthCheck tls(String host, int port) {
         return of("tls " + host + ":" + port, TlsProbe.of(host, port));
     }
 
-    /** Checks gRPC's health service, without encryption. {@link GrpcProbe} has more options. */
+    /** Creates a check that queries gRPC's health service without encryption. {@link GrpcProbe} has more options. */
     public static HealthCheck grpc(String target) {
         return of("grpc " + target, GrpcProbe.of(target));
     }
 
-    /** Runs a command; see {@link CommandProbe}. */
+    /** Creates a check that runs a command, as described in {@link CommandProbe}. */
     public static HealthCheck command(String... command) {
         return of(String.join(" ", command), CommandProbe.of(command));
     }
 
-    /** Takes the health that the program reports itself. A report counts at once. */
+    /** Creates a check for health that the application reports itself. A report takes effect immediately. */
     public static HealthCheck reported(String name, SelfReportProbe report) {
         return of(name, report).withInterval(Duration.ofSeconds(1)).withRise(1).withFall(1);
     }

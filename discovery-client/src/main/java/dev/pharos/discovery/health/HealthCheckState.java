@@ -6,7 +6,7 @@ import java.time.Instant;
 /**
  * The state of a health check.
  *
- * @param effective after the rise and fall thresholds
+ * @param effective the result after the rise and fall thresholds have been applied
  * @param latest the result of the last run
  * @param time when the last run ended
  */

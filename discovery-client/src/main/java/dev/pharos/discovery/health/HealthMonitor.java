@@ -31,7 +31,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Monitors the health of this program, or one beside it, with periodic checks. The worst check counts.
+ * Monitors the health of this application, or of a neighboring process, with periodic checks. The worst check
+ * determines the overall health.
  *
  * <pre>{@code
  * HealthMonitor health = HealthMonitor.start(HealthCheck.http("http://127.0.0.1:8080/health"));
@@ -40,14 +41,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A registration with health checks has its own monitor.
  *
- * <p><b>Guarantee.</b> Each check has a result in each interval: a probe that hangs fails after its timeout. The
- * registry is written to only when the published status changes.
+ * <p><b>Guarantee.</b> Each check produces a result in each interval, because a probe that hangs fails after its
+ * timeout. The registry is written to only when the published status changes.
  *
- * <p><b>Limit.</b> A monitor tells whether a program works, not whether it runs: if this process dies, its lease
- * expires, and the instance is removed. A fault is detected after as many intervals as the check needs results, plus
- * the timeout.
+ * <p><b>Limit.</b> A monitor detects whether an application works, not whether it is running. If this process crashes,
+ * its lease expires and the instance is removed. Detecting a fault takes one interval for each result that the check's
+ * threshold requires, plus the timeout.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class HealthMonitor implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HealthMonitor.class.getName());
@@ -95,7 +96,7 @@ public final class HealthMonitor implements AutoCloseable {
         }
     }
 
-    /** Starts the checks. The first runs start at once. */
+    /** Starts a monitor, and runs each check for the first time immediately. */
     public static HealthMonitor start(HealthCheck... checks) {
         return start(FlapDampingOptions.defaults(), List.of(checks));
     }
@@ -104,7 +105,7 @@ public final class HealthMonitor implements AutoCloseable {
         return start("this program", options, checks);
     }
 
-    /** Starts the checks of a subject, such as a service, which the log then names. */
+    /** Starts a monitor whose log messages name the given subject, such as a service. */
     public static HealthMonitor start(String subject, FlapDampingOptions options, Collection<HealthCheck> checks) {
         HealthMonitor monitor = new HealthMonitor(options, checks);
         monitor.addListener(current -> monitor.logChange(subject, current));
@@ -112,22 +113,22 @@ public final class HealthMonitor implements AutoCloseable {
         return monitor;
     }
 
-    /** Returns the current state. Failing until each check has a result. */
+    /** Returns the current state. The health is failing until every check has a result. */
     public HealthState state() {
         return state;
     }
 
     /**
-     * Completes as soon as the health isn't failing, so that the program can take calls. Fails if the monitor is closed
-     * before.
+     * Returns a future that completes as soon as the health is not failing, which means that the application can accept
+     * calls. The future fails if the monitor is closed first.
      */
     public CompletableFuture<HealthState> ready() {
         return ready.copy();
     }
 
     /**
-     * Publishes the health from now on. The published status doesn't change before each check has a result, nor when
-     * the monitor is closed.
+     * Reports the health to the given publisher from now on. Nothing is published until every check has a result.
+     * Closing the monitor does not change the published status.
      */
     public Subscription publishTo(HealthPublisher publisher) {
         return addListener(now ->
@@ -135,8 +136,9 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Adds a listener. It is called as soon as each check has a result, and whenever the health of a check or the whole
-     * changes, one call at a time on callback threads. A slow listener gets only the latest state.
+     * Adds a listener. The listener is called as soon as every check has a result, and then whenever the overall health
+     * or the health of a check changes. It runs on callback threads, one call at a time. A slow listener receives only
+     * the latest state.
      */
     public synchronized Subscription addListener(Consumer<HealthState> consumer) {
         listeners.removeIf(other -> other.closed);
@@ -186,7 +188,7 @@ public final class HealthMonitor implements AutoCloseable {
         }
     }
 
-    /** Stops the checks. The published status stays. Idempotent. */
+    /** Stops the checks, and leaves the published status unchanged. This method is idempotent. */
     @Override
     public void close() {
         synchronized (this) {

@@ -2,13 +2,13 @@ package dev.pharos.discovery.health;
 
 import dev.pharos.formats.registry.InstanceStatus;
 
-/** Publishes the health of a program to consumers; implemented by registrations. */
+/** Publishes the health of an application to its consumers. Registrations implement this interface. */
 @FunctionalInterface
 public interface HealthPublisher {
     /**
      * Publishes a new status.
      *
-     * @param reason for people; empty if all is well
+     * @param reason a human-readable explanation, or an empty string if there is no problem
      */
     void publish(InstanceStatus status, String reason);
 }

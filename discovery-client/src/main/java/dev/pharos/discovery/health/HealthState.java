@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 /**
  * The state of all health checks at one moment.
  *
- * @param health the published health: that of the worst check, after flap damping
- * @param checks in the order in which they were given
+ * @param health the published health, which is the health of the worst check after flap damping
+ * @param checks the states of the checks, in the order in which the checks were passed to the monitor
  */
 public record HealthState(Health health, List<HealthCheckState> checks) {
     private static final String DAMPED = "the checks pass again, but have failed too often";
@@ -19,7 +19,7 @@ public record HealthState(Health health, List<HealthCheckState> checks) {
         return checks.stream().map(check -> check.effective().health()).reduce(Health.PASSING, Health::orWorse);
     }
 
-    /** Returns why the health isn't better, for people; empty if all is well. */
+    /** Returns a human-readable explanation of the health, or an empty string if the health is passing. */
     public String reason() {
         if (health == Health.PASSING) {
             return "";
@@ -31,7 +31,7 @@ public record HealthState(Health health, List<HealthCheckState> checks) {
         return reasons.isEmpty() ? DAMPED : reasons;
     }
 
-    /** Returns the state as a probe's result, so that a monitor can be a check of another one. */
+    /** Returns this state as a probe result, so that one monitor can serve as a check of another monitor. */
     public ProbeResult toProbeResult() {
         return new ProbeResult(health, reason());
     }

@@ -5,8 +5,9 @@
  *   Probe --result--&gt; RiseFallFilter --per check--&gt; worst check --FlapDamper--&gt; listeners, HealthPublisher
  * </pre>
  *
- * <p>Threads: any may call. A check uses a thread only while its probe runs; listeners run on callback threads. {@code
- * RiseFallFilter} and {@code FlapDamper} are pure: results and time are passed in.
+ * <p>Any thread may call these classes. A check uses a thread only while its probe runs. Listeners run on callback
+ * threads. {@code RiseFallFilter} and {@code FlapDamper} do no I/O and read no clock, because results and time are
+ * passed in.
  */
 @NullMarked
 package dev.pharos.discovery.health;

@@ -47,14 +47,16 @@ import javax.net.ssl.SSLParameters;
  * http.send(HttpRequest.newBuilder(URI.create("http://orders/open?page=2")).build(), BodyHandlers.ofString());
  * }</pre>
  *
- * <p><b>Guarantee.</b> A request goes to an available instance. If no connection can be made, so that nothing was sent,
- * it goes to another one. It is never sent twice, unless {@link #withIdempotentRetries} allows that for idempotent
- * methods. The timeout of a request covers all attempts together.
+ * <p><b>Guarantee.</b> A request goes to an available instance. If the connection cannot be established, nothing was
+ * sent, and the request is retried on another instance. A request is never sent twice, unless
+ * {@link #withIdempotentRetries} allows that for idempotent methods. The timeout of a request covers all attempts
+ * together.
  *
- * <p><b>Limit.</b> A request fails if its instance dies while processing it. The port is the one named like the URL's
- * scheme, or else the main one. Certificates are checked for the host of the instance.
+ * <p><b>Limit.</b> A request fails if its instance crashes while processing it. The request goes to the port that is
+ * named after the URL's scheme, or to the main port if there is no such port. Certificates are verified against the
+ * host of the instance.
  *
- * <p>Thread-safe. The wrapped client sends the requests, and still belongs to the caller.
+ * <p>This class is thread-safe. The wrapped client sends the requests, and the caller still owns that client.
  */
 public final class DiscoveryHttpClient extends HttpClient {
     /** Methods that are safe to repeat (RFC 9110, 9.2.2). */
@@ -83,16 +85,17 @@ public final class DiscoveryHttpClient extends HttpClient {
     }
 
     /**
-     * Returns a client that uses only matching instances; see {@link dev.pharos.discovery.model.InstanceFilters}. Reuse
-     * it: it learns which instances fail.
+     * Returns a client that calls only instances that match the filter (see
+     * {@link dev.pharos.discovery.model.InstanceFilters}). Reuse the returned client, because it learns which instances
+     * fail.
      */
     public DiscoveryHttpClient withFilter(Predicate<ServiceInstance> other) {
         return new DiscoveryHttpClient(client, locator, filter.and(other), retriedMethods);
     }
 
     /**
-     * Returns a client that sends a GET, HEAD, OPTIONS, TRACE, PUT or DELETE to another instance if it gets no
-     * response. Reuse it.
+     * Returns a client that retries a GET, HEAD, OPTIONS, TRACE, PUT or DELETE request on another instance if it
+     * receives no response. Reuse the returned client, because it learns which instances fail.
      */
     public DiscoveryHttpClient withIdempotentRetries() {
         return new DiscoveryHttpClient(client, locator, filter, IDEMPOTENT_METHODS);
@@ -130,7 +133,7 @@ public final class DiscoveryHttpClient extends HttpClient {
         return exception;
     }
 
-    /** Cancelling the future cancels the request. */
+    /** Sends the request asynchronously. Cancelling the future cancels the request. */
     @Override
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
         return new FailoverExchange<>(request, resolved -> client.sendAsync(resolved, handler)).start();

@@ -1,8 +1,8 @@
 /**
- * Service discovery for HTTP: {@link DiscoveryHttpClient}, an {@code HttpClient} for which a host is the name of a
- * service.
+ * Service discovery for HTTP. {@link DiscoveryHttpClient} is an {@code HttpClient} that treats the host of a URL as the
+ * name of a service.
  *
- * <p>Threads: any; responses and retries are processed on threads of the JDK's client.
+ * <p>Any thread may send requests. Responses and retries are processed on the threads of the JDK's client.
  */
 @NullMarked
 package dev.pharos.discovery.http;

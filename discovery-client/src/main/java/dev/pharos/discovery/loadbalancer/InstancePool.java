@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
-/** The instances among which a {@link LoadBalancingStrategy} chooses; at least one. Immutable. */
+/** The instances from which a {@link LoadBalancingStrategy} chooses. A pool is immutable and never empty. */
 public final class InstancePool {
     private static final double DOUBLE_UNIT = 0x1.0p-53;
 
@@ -65,9 +65,9 @@ public final class InstancePool {
     }
 
     /**
-     * Picks the same instance for the same key while it is available, in proportion to the weights. Each instance gets
-     * a score from the key and its id, and the highest wins, so that the loss of an instance moves only its own keys
-     * (rendezvous hashing).
+     * Picks an instance by rendezvous hashing. A key maps to the same instance as long as that instance is available,
+     * and keys are distributed in proportion to the weights. Each instance gets a score from the key and its id, and
+     * the highest score wins. The loss of an instance therefore moves only the keys of that instance.
      */
     public WeightedInstance pickByHash(Object key) {
         long hash = mix(key.hashCode());

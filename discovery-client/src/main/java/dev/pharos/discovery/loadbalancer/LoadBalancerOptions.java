@@ -8,7 +8,8 @@ import java.util.function.Predicate;
  * Options of a {@link ServiceLoadBalancer}. Immutable.
  *
  * @param filter selects the instances that may get calls
- * @param zone the preferred zone, used as long as enough of its instances are available; empty for no preference
+ * @param zone the preferred zone, which is used as long as enough of its instances are available. An empty string means
+ *     no preference
  * @param outlierDetection when failing instances are ejected
  * @param slowStart the time over which the share of a new instance grows to its full size
  */
@@ -17,7 +18,7 @@ public record LoadBalancerOptions(
     private static final LoadBalancerOptions DEFAULT =
             new LoadBalancerOptions(any -> true, "", OutlierDetectionOptions.defaults(), Duration.ofSeconds(10));
 
-    /** The default settings. */
+    /** Returns the default options. */
     public static LoadBalancerOptions defaults() {
         return DEFAULT;
     }

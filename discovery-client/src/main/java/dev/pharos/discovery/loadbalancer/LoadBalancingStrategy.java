@@ -11,8 +11,8 @@ public interface LoadBalancingStrategy {
     WeightedInstance choose(InstancePool pool);
 
     /**
-     * Draws two instances by weight and picks the less loaded one (power of two choices). A good default, especially if
-     * calls differ in length.
+     * Returns a strategy that draws two instances by weight and picks the less loaded instance (power of two choices).
+     * This strategy is a good default, especially if calls differ in duration.
      */
     static LoadBalancingStrategy minLoaded() {
         return pool -> {
@@ -26,25 +26,33 @@ public interface LoadBalancingStrategy {
         };
     }
 
-    /** Picks a random instance, in proportion to the weights. */
+    /** Returns a strategy that picks a random instance, in proportion to the weights. */
     static LoadBalancingStrategy weightedRandom() {
         return InstancePool::pickRandom;
     }
 
-    /** Picks the instances in turn, whatever their weight. Reuse the strategy: it remembers the position. */
+    /**
+     * Returns a strategy that picks the instances in turn, regardless of their weights. Reuse the strategy, because it
+     * remembers its position.
+     */
     static LoadBalancingStrategy roundRobin() {
         AtomicInteger next = new AtomicInteger(ThreadLocalRandom.current().nextInt());
         return pool -> pool.get(Math.floorMod(next.getAndIncrement(), pool.size()));
     }
 
-    /** Picks the same instance for the same key, in every process. The loss of an instance moves only its own keys. */
+    /**
+     * Returns a strategy that picks the same instance for the same key. If the key's {@code hashCode()} is the same in
+     * every process, as it is for a string, all processes pick the same instance. The loss of an instance moves only
+     * the keys of that instance.
+     */
     static LoadBalancingStrategy consistentHash(Object key) {
         return pool -> pool.pickByHash(key);
     }
 
     /**
-     * Picks the same instance as long as it is available. Reuse the strategy: it remembers the instance. If several
-     * threads make the first choice at once, the last one's remains.
+     * Returns a strategy that picks the same instance as long as that instance is available. Reuse the strategy,
+     * because it remembers the instance. If several threads make the first choice concurrently, the last choice is
+     * kept.
      */
     static LoadBalancingStrategy sticky() {
         AtomicReference<String> lastId = new AtomicReference<>("");

@@ -4,8 +4,8 @@ import dev.pharos.formats.registry.ServiceInstance;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * An instance that was picked for one call. Report the outcome, since later picks depend on it. Only the first report
- * counts; a pick that is merely closed counts as a success. Thread-safe.
+ * An instance that was picked for one call. Report the outcome of the call, because later picks depend on it. Only the
+ * first report counts. Closing this object without a report counts as a success. This class is thread-safe.
  */
 public final class PickedInstance implements AutoCloseable {
     private final ServiceLoadBalancer balancer;
@@ -30,8 +30,8 @@ public final class PickedInstance implements AutoCloseable {
     }
 
     /**
-     * Reports that the instance didn't answer, or answered with a fault of its own. The caller's mistakes are no
-     * failures of the instance.
+     * Reports that the instance did not respond, or responded with a server error. Do not report errors that the caller
+     * caused, such as an invalid request.
      */
     public void failed() {
         if (isReported.compareAndSet(false, true)) {
@@ -39,7 +39,7 @@ public final class PickedInstance implements AutoCloseable {
         }
     }
 
-    /** Reports that the call was cancelled or never made, which says nothing about the instance. */
+    /** Reports that the call was cancelled or never made. This counts as neither a success nor a failure. */
     public void cancelled() {
         if (isReported.compareAndSet(false, true)) {
             instance.stats().callCancelled();

@@ -16,13 +16,15 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Client-side load balancer: picks an instance of a service for each call.
+ * A client-side load balancer that picks an instance of a service for each call.
  *
- * <p>Instances that fail several times in a row are ejected for a while, up to a maximum share of all instances. The
- * share of a new instance grows slowly. Instances that the registry has lost and self-preservation keeps get only the
- * calls that would overload the registered ones, and are ejected after one failure.
+ * <p>An instance that fails several times in a row is ejected temporarily, up to a maximum fraction of all instances. A
+ * new instance receives a gradually increasing share of the calls.
  *
- * <p>Thread-safe. Picking takes no lock and makes no remote call.
+ * <p>Instances that the registry has lost, but that self-preservation keeps, receive only the calls that would overload
+ * the registered instances. Such an instance is ejected after a single failure.
+ *
+ * <p>This class is thread-safe. Picking takes no lock and makes no remote call.
  */
 public final class ServiceLoadBalancer {
     private static final long SLOW_START_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -41,7 +43,11 @@ public final class ServiceLoadBalancer {
         this(source, options, meter -> {});
     }
 
-    /** @param metrics called for each pick; must not block */
+    /**
+     * Creates a load balancer that reports metrics.
+     *
+     * @param metrics a callback that is invoked for each pick and must not block
+     */
     public ServiceLoadBalancer(
             Supplier<ServiceSnapshot> source, LoadBalancerOptions options, Consumer<DiscoveryMeter> metrics) {
         this.source = source;
@@ -50,21 +56,21 @@ public final class ServiceLoadBalancer {
     }
 
     /**
-     * Picks an instance with little load, by weight; empty only if none is available. Report the call's outcome to the
-     * returned object.
+     * Picks a lightly loaded instance, taking weights into account. The result is empty only if no instance is
+     * available. Report the outcome of your call to the returned object.
      */
     public Optional<PickedInstance> pick() {
         return pick(defaultStrategy);
     }
 
-    /** Picks an instance with another strategy. */
+    /** Picks an instance with the given strategy. */
     public Optional<PickedInstance> pick(LoadBalancingStrategy strategy) {
         return choose(strategy).map(this::startCall);
     }
 
     /**
-     * Chooses an instance without counting a call, for callers that learn only later whether the call is made; see
-     * {@link #startCall}.
+     * Chooses an instance without counting a call. Use this method if you learn only later whether the call is made,
+     * and then call {@link #startCall}.
      */
     public Optional<WeightedInstance> choose(LoadBalancingStrategy strategy) {
         Optional<InstancePool> pool = pool();
@@ -75,8 +81,9 @@ public final class ServiceLoadBalancer {
     }
 
     /**
-     * Chooses by weight among some of the instances, without counting a call, for retries and for frameworks that
-     * filter instances. Empty if each is unavailable, ejected, or outside a preferred zone that takes all calls.
+     * Chooses by weight among the instances that match the predicate, without counting a call. This method is meant for
+     * retries and for frameworks that filter instances. The result is empty if every matching instance is unavailable,
+     * ejected, or outside a preferred zone that receives all calls.
      */
     public Optional<WeightedInstance> chooseAmong(Predicate<ServiceInstance> candidates) {
         List<WeightedInstance> allowed = pool().stream()
@@ -95,12 +102,15 @@ public final class ServiceLoadBalancer {
         return current.pool();
     }
 
-    /** Counts a call to the instance with this id; empty if it isn't registered any more. */
+    /**
+     * Records the start of a call to the instance with this id. The result is empty if the instance is no longer
+     * registered.
+     */
     public Optional<PickedInstance> startCall(String id) {
         return source.get().find(id).map(instance -> startCall(weighted(instance, System.currentTimeMillis())));
     }
 
-    /** Counts a call to the chosen instance. */
+    /** Records the start of a call to the chosen instance. */
     public PickedInstance startCall(WeightedInstance instance) {
         metrics.accept(DiscoveryMeter.PICKS);
         return new PickedInstance(this, instance);

@@ -5,7 +5,7 @@
  *   available --consecutive failures--&gt; ejected --ejection time--&gt; available
  * </pre>
  *
- * <p>Threads: any, without a lock; one thread at a time rebuilds the pool of instances.
+ * <p>Any thread may pick an instance without taking a lock. Only one thread at a time rebuilds the pool of instances.
  */
 @NullMarked
 package dev.pharos.discovery.loadbalancer;

@@ -8,23 +8,24 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How up to date a program's view of each service is, for a health page. Don't restart the program or take it out of
- * service because of it: cached instances still work, and when the registry is unavailable, all programs would stop at
- * once.
+ * Describes how up to date the application's view of each service is, for display on a health page.
  *
- * @param services the state of each service by name
+ * <p>Do not restart the application or take it out of service because its view is stale. The cached instances still
+ * work, and an outage of the registry would otherwise stop all applications at once.
+ *
+ * @param services the state of each service, by name
  */
 public record DiscoveryHealth(Map<String, ServiceStats> services) {
     public DiscoveryHealth {
         services = Collections.unmodifiableMap(new TreeMap<>(services));
     }
 
-    /** Whether the data of all services is younger than the limit; 30 seconds are a good one. */
+    /** Returns whether the data of every service is no older than the limit. A good limit is 30 seconds. */
     public boolean isFresh(Duration limit) {
         return services.values().stream().noneMatch(stats -> stats.age().compareTo(limit) > 0);
     }
 
-    /** Returns the problems, one line each; empty if there are none. */
+    /** Returns one line for each problem, or an empty list if there are no problems. */
     public List<String> problems(Duration limit) {
         List<String> problems = new ArrayList<>();
         services.forEach((name, stats) -> {

@@ -18,9 +18,9 @@ public enum DiscoveryMeter {
     REGISTERED("registrations.registered", Type.GAUGE),
     /** Registrations whose lease couldn't be renewed in time. */
     UNCERTAIN("registrations.uncertain", Type.GAUGE),
-    /** Registrations that were lost, or possibly so, and are being restored. */
+    /** Registrations that were lost, or may have been lost, and are being restored. */
     LOST("registrations.lost", Type.GAUGE),
-    /** Registrations that the registry refuses, or whose latest change it refuses. */
+    /** Registrations that the registry rejects, or whose latest change it rejects. */
     REFUSED("registrations.refused", Type.GAUGE),
 
     /** Registrations that were restored after a loss. */

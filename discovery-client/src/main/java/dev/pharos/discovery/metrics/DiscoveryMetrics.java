@@ -21,9 +21,9 @@ public interface DiscoveryMetrics {
     void add(DiscoveryMeter meter, String service, int delta);
 
     /**
-     * Adds the gauges of a service that this program watches, until the subscription is closed.
+     * Adds the gauges of a service that this application watches, until the subscription is closed.
      *
-     * @param stats supplies the current values; cheap, and may be called at any time
+     * @param stats the supplier of the current values, which is cheap and may be called at any time
      */
     Subscription addService(String service, Supplier<ServiceStats> stats);
 }

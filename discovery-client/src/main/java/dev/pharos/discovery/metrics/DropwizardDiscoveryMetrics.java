@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /**
  * Publishes the metrics in a Dropwizard {@link MetricRegistry}: a counter for each {@link DiscoveryMeter} and service,
  * such as {@code pharos.discovery.picks.orders}, and gauges for each service, such as
- * {@code pharos.discovery.age.orders}. A program needs one. Thread-safe.
+ * {@code pharos.discovery.age.orders}. This class is thread-safe, and an application needs only one instance.
  */
 public final class DropwizardDiscoveryMetrics implements DiscoveryMetrics {
     private final ServiceMeters meters;

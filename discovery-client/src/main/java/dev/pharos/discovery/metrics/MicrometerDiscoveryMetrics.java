@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 
 /**
  * Publishes the metrics in a Micrometer {@link MeterRegistry}, each with the tag {@code service}: a counter or gauge
- * for each {@link DiscoveryMeter}, and gauges for each service. A program needs one: the registry ignores a second
- * one's meters. Thread-safe.
+ * for each {@link DiscoveryMeter}, and gauges for each service. Create only one instance per application, because the
+ * registry ignores the meters of a second instance. This class is thread-safe.
  */
 public final class MicrometerDiscoveryMetrics implements DiscoveryMetrics {
     private final ServiceMeters meters;

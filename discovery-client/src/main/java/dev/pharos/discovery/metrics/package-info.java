@@ -1,7 +1,7 @@
 /**
- * {@link DiscoveryMetrics}, which receives the discovery client's metrics, with implementations for Dropwizard and
- * Micrometer. Both libraries are optional: a class that needs one is only loaded when the application creates an object
- * of it. {@link DiscoveryHealth} has the same data for a health page.
+ * Metrics of the discovery client. {@link DiscoveryMetrics} receives the metrics, and has implementations for
+ * Dropwizard and Micrometer. Both libraries are optional, because an implementation is loaded only when the application
+ * instantiates it. {@link DiscoveryHealth} provides the same data for a health page.
  */
 @NullMarked
 package dev.pharos.discovery.metrics;

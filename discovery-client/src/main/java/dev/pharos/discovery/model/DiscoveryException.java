@@ -11,7 +11,7 @@ public final class DiscoveryException extends RuntimeException {
 
     private final Reason reason;
 
-    /** The cause, for programs. */
+    /** The cause of the failure, in a form that code can test. */
     public enum Reason {
         /** No instance of the service is registered; the name may be misspelt. */
         UNKNOWN_SERVICE,
@@ -19,9 +19,9 @@ public final class DiscoveryException extends RuntimeException {
         NO_AVAILABLE_INSTANCE,
         /** No server of the registry has answered. */
         REGISTRY_UNREACHABLE,
-        /** The user may not read or write the keys. */
+        /** The user lacks permission to read or write the keys. */
         PERMISSION_DENIED,
-        /** Another program has registered the same instance id. */
+        /** Another process has registered the same instance id. */
         ID_TAKEN,
         /** The instance is registered, but without a port. */
         NO_PORT

@@ -29,8 +29,8 @@ public final class InstanceFilters {
     }
 
     /**
-     * Returns a filter that requires all of these conditions. The names are {@code zone}, {@code version}, {@code tag}
-     * and {@code port}; any other name is one of the metadata.
+     * Returns a filter that matches instances that meet all of the given conditions. The predefined condition names are
+     * {@code zone}, {@code version}, {@code tag} and {@code port}. Any other name is treated as a metadata key.
      */
     public static Predicate<ServiceInstance> matching(Map<String, String> conditions) {
         return conditions.entrySet().stream()

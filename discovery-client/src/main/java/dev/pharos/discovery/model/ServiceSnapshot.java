@@ -58,7 +58,7 @@ public final class ServiceSnapshot {
         return new ServiceSnapshot(newRevision, byId, preserved, draining, settings, sites, isTruncated);
     }
 
-    /** Adds or replaces an instance. */
+    /** Returns a copy of this snapshot in which the instance is added or replaced. */
     public ServiceSnapshot with(ServiceInstance instance) {
         String id = instance.id();
         MapPSet<String> nowDraining =
@@ -76,7 +76,9 @@ public final class ServiceSnapshot {
                 revision, byId.minus(id), preserved.minus(id), draining.minus(id), settings, sites, isTruncated);
     }
 
-    /** Adds an instance that the registry has lost and self-preservation keeps. */
+    /**
+     * Returns a copy of this snapshot with an instance that the registry has lost, but that self-preservation keeps.
+     */
     public ServiceSnapshot withPreserved(ServiceInstance lost) {
         return new ServiceSnapshot(
                 revision,
@@ -111,16 +113,16 @@ public final class ServiceSnapshot {
     }
 
     /**
-     * Returns whether records of the service were left out, because they exceed the memory that this process has for
-     * one service. The instances that are here can still be called.
+     * Returns whether records of the service were omitted because they exceed this process's memory limit for one
+     * service. The instances in this snapshot can still be called.
      */
     public boolean isTruncated() {
         return isTruncated;
     }
 
     /**
-     * Returns where the calls go, and how current the knowledge of each site is. Empty for a service that knows only
-     * the caller's own site. The weights of the instances already reflect these shares.
+     * Returns how calls are distributed among sites, and how up to date the data of each site is. The list is empty if
+     * the service uses only the local site. The weights of the instances already reflect these shares.
      */
     public List<SiteShare> sites() {
         return sites == null ? List.of() : sites.shares();
@@ -136,7 +138,7 @@ public final class ServiceSnapshot {
         return sites == null ? List.of() : sites.standby();
     }
 
-    /** Returns this snapshot, or {@link #withoutFailover} if no instance that gets calls suits a caller's filter. */
+    /** Returns this snapshot if an available instance matches the filter, and {@link #withoutFailover} otherwise. */
     public ServiceSnapshot forFilter(Predicate<ServiceInstance> filter) {
         return sites == null || available().stream().anyMatch(filter) ? this : sites.stored();
     }
@@ -171,14 +173,14 @@ public final class ServiceSnapshot {
     }
 
     /**
-     * Returns the ids of instances that the registry has lost and self-preservation keeps, since too many were lost at
-     * once.
+     * Returns the ids of the instances that the registry has lost, but that self-preservation keeps because too many
+     * instances were lost at once.
      */
     public Set<String> preserved() {
         return preserved;
     }
 
-    /** Returns the ids of instances that finish their calls and stop soon. */
+    /** Returns the ids of the instances that are finishing their calls and are about to stop. */
     public Set<String> draining() {
         return draining;
     }
@@ -191,7 +193,7 @@ public final class ServiceSnapshot {
         return byId.size();
     }
 
-    /** Whether there are neither instances nor settings. */
+    /** Returns whether the service has neither instances nor settings. A truncated snapshot is never empty. */
     public boolean isEmpty() {
         return byId.isEmpty() && settings.values().isEmpty() && !isTruncated;
     }

@@ -8,11 +8,13 @@ import java.nio.channels.DatagramChannel;
 import java.util.List;
 
 /**
- * The address at which other machines probably reach this one: the source address of its packets to the registry, since
- * consumers reach the same registry. If the registry is on this machine, it is the source address of packets to other
- * machines, since consumers may be there.
+ * The address at which other machines can most likely reach this machine.
  *
- * @param reason how the address was detected, for people
+ * <p>The address is the source address of packets to the registry, because consumers reach the same registry. If the
+ * registry runs on this machine, the source address of packets to other machines is used instead, because consumers may
+ * run on other machines.
+ *
+ * @param reason a human-readable explanation of how the address was detected
  */
 public record AdvertisedAddress(String host, String reason) {
     /** Addresses reserved for documentation, which are routed like most others (RFC 5737, RFC 3849). */

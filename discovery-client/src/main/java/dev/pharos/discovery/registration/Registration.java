@@ -56,17 +56,19 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * An instance of a service that this program keeps registered.
+ * An instance of a service that this application keeps registered.
  *
- * <p><b>Guarantee.</b> While this program runs and reaches the cluster, consumers see the latest description of the
- * instance: even after its lease was lost, the whole cluster was down, or someone deleted the key.
+ * <p><b>Guarantee.</b> Consumers see the latest description of the instance as long as this application runs and can
+ * reach the cluster. The registration is restored if its lease is lost, if the whole cluster was down, or if another
+ * client deletes the key.
  *
- * <p><b>Limit.</b> Consumers notice the death of a program one TTL after its last keep-alive. An instance registered
- * without a port gets no calls until the port is detected; {@link #problem} says what is missing.
+ * <p><b>Limit.</b> Consumers notice that an application has crashed one TTL after its last keep-alive. An instance that
+ * is registered without a port receives no calls until the port is detected. {@link #problem} explains what is missing.
  *
- * <p><b>Design.</b> A {@link PersistentKey} keeps the record in the registry, with a session that the registrations of
- * a client share. The record combines the status that the program set, the health from its checks, and whether the port
- * is known; the worst counts. The {@link #state} is derived from the key and the session whenever it is needed:
+ * <p><b>Design.</b> A {@link PersistentKey} keeps the record in the registry, using a session that the registrations of
+ * a client share. The status in the record is the worst of three inputs: the status that the application set, the
+ * result of the health checks, and whether the port is known. The {@link #state} is derived on demand from the key and
+ * the session:
  *
  * <pre>
  *   PENDING --written--&gt; REGISTERED --no server answers--&gt; UNCERTAIN --lease expired--&gt; LOST
@@ -75,10 +77,10 @@ import java.util.function.UnaryOperator;
  *                           +---------------- new lease, written again --------------------+
  * </pre>
  *
- * <p>Without a port, {@code NO_PORT} takes the place of {@code REGISTERED}. While the registry refuses a write or a
- * lease, {@code REFUSED} takes the place of any state.
+ * <p>If the port is missing, {@code NO_PORT} replaces {@code REGISTERED}. While the registry rejects a write or a
+ * lease, {@code REFUSED} replaces any other state.
  *
- * <p>Thread-safe. Listeners run on callback threads.
+ * <p>This class is thread-safe. Listeners run on callback threads.
  */
 public final class Registration implements HealthPublisher, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Registration.class.getName());
@@ -226,7 +228,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         return published.instance;
     }
 
-    /** Returns whether the health checks keep calls away from the instance. */
+    /** Returns whether the health checks are failing, so that the instance receives no calls. */
     public synchronized boolean isFailing() {
         return published.health == InstanceStatus.FAILING;
     }
@@ -248,7 +250,10 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         };
     }
 
-    /** Returns why consumers can't call this instance, or shouldn't, for people; empty if all is well. */
+    /**
+     * Returns a human-readable explanation of why consumers cannot or should not call this instance, or an empty string
+     * if there is no problem.
+     */
     public synchronized String problem() {
         return switch (state()) {
             case NO_PORT, REGISTERED -> published.problem();
@@ -266,8 +271,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     /**
      * Waits until consumers see the instance, with its port.
      *
-     * @throws DiscoveryException if that takes longer than the timeout; the message says why, and finding the cause
-     *     takes up to two seconds more
+     * @throws DiscoveryException if the timeout elapses first. The message states the cause, which takes up to two more
+     *     seconds to determine
      * @throws IllegalStateException if the registration is closed
      */
     public void awaitRegistered(Duration timeout) throws InterruptedException {
@@ -287,7 +292,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         }
     }
 
-    /** Finds out why the instance isn't registered. Never fails, and completes within {@link #CHECK_TIMEOUT}. */
+    /** Determines why the instance is not registered. The future never fails, and completes within two seconds. */
     public CompletableFuture<DiscoveryException> diagnose() {
         if (state() == RegistrationState.NO_PORT) {
             return CompletableFuture.completedFuture(new DiscoveryException(Reason.NO_PORT, problem()));
@@ -304,12 +309,15 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                                         key.refusal().isPresent() ? problem() : unconfirmedMessage()));
     }
 
-    /** Whether another program has registered the same id; this registration then waits until that one is gone. */
+    /**
+     * Returns whether another process has registered the same id. In that case, this registration waits until the other
+     * registration is gone.
+     */
     public boolean isIdTaken() {
         return key.state() == PersistentKeyState.OWNED_BY_OTHER;
     }
 
-    /** Completes when the latest description is written, with the revision of the write. */
+    /** Returns a future that completes with the revision of the write when the latest description has been written. */
     public CompletableFuture<Long> registered() {
         return key.whenPresent();
     }
@@ -321,7 +329,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     }
 
     /**
-     * Changes the description of the instance. Consumers see either the old or the new one, and no gap between them.
+     * Changes the description of the instance atomically. Consumers see either the old or the new description, and the
+     * instance does not disappear in between.
      */
     public synchronized void update(UnaryOperator<ServiceInstance> change) {
         ServiceInstance current = published.instance;
@@ -343,9 +352,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     }
 
     /**
-     * Sets the health that checks determined. Consumers see the worse of this and the status that the program set. The
-     * reason is in the metadata under {@value InstanceAttributes#HEALTH}. A new reason for the same status isn't
-     * written, since each write goes to all consumers of the service.
+     * Sets the health that the checks determined. Consumers see this status or the status that the application set,
+     * whichever is worse. The reason is stored in the metadata under {@value InstanceAttributes#HEALTH}. If only the
+     * reason has changed, nothing is written, because each write is sent to all consumers of the service.
      */
     @Override
     public synchronized void publish(InstanceStatus status, String reason) {
@@ -402,23 +411,30 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     }
 
     /**
-     * Deregisters the instance: sets its status to {@code DRAINING}, waits until all consumers have noticed, but no
-     * longer than the drain timeout, and deletes its key. Finish the running calls after this. Idempotent.
+     * Deregisters the instance gracefully. This method sets the status to {@code DRAINING}, waits until all consumers
+     * have seen the change or the drain timeout has elapsed, and then deletes the key. Finish the calls in progress
+     * after this method returns. This method is idempotent.
      */
     @Override
     public void close() {
         close(DrainMode.WAIT_FOR_UNKNOWN_CONSUMERS);
     }
 
-    /** What {@link #close(DrainMode)} does if the service has no consumer that acknowledges. */
+    /** Determines what {@link #close(DrainMode)} does if no consumer of the service sends acknowledgements. */
     public enum DrainMode {
-        /** Waits for the whole drain timeout, unless the members know that nobody watches the service. etcd doesn't. */
+        /**
+         * Waits for the full drain timeout, unless the cluster reports that no client watches the service. An etcd
+         * cluster cannot report this.
+         */
         WAIT_FOR_UNKNOWN_CONSUMERS,
-        /** Doesn't wait. The program gives such consumers time by other means. */
+        /** Does not wait. The application must give such consumers time by other means. */
         KNOWN_CONSUMERS_ONLY
     }
 
-    /** Deregisters the instance like {@link #close()}, which waits for unknown consumers. */
+    /**
+     * Deregisters the instance like {@link #close()}, but the mode determines whether to wait for consumers that send
+     * no acknowledgements.
+     */
     public void close(DrainMode mode) {
         boolean needsDraining;
         synchronized (this) {

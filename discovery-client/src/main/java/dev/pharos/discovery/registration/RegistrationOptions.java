@@ -7,12 +7,13 @@ import java.util.List;
 /**
  * Options of a {@link Registration}.
  *
- * @param ttl how long a dead instance stays registered; whole seconds
- * @param drainTimeout how long a closed registration waits at most until all consumers have noticed; it waits for all
- *     of this time if the service may have consumers, but none that acknowledges
- * @param idConflictPolicy what to do if another program has the same id
+ * @param ttl how long the instance stays registered after a crash, in whole seconds
+ * @param drainTimeout the maximum time that closing the registration waits for all consumers to notice. The full time
+ *     elapses if the service may have consumers, but none of them sends acknowledgements
+ * @param idConflictPolicy what to do if another process has registered the same id
  * @param missingPortPolicy what to do if the request has no port
- * @param checks the health checks that decide whether the instance gets calls; without any, it counts as healthy
+ * @param checks the health checks that decide whether the instance receives calls. An instance without checks counts as
+ *     healthy
  */
 public record RegistrationOptions(
         Duration ttl,
@@ -27,22 +28,22 @@ public record RegistrationOptions(
             MissingPortPolicy.DETECT_PORT,
             List.of());
 
-    /** The default settings. */
+    /** Returns the default options. */
     public static RegistrationOptions defaults() {
         return DEFAULT;
     }
 
-    /** What to do with an id that another program has registered. */
+    /** What to do if another process has registered the same id. */
     public enum IdConflictPolicy {
-        /** Wait until the other program is gone; the registration is pending until then. */
+        /** Wait until the other registration is gone. This registration is pending until then. */
         WAIT,
-        /** Take the id over; the other program's registration is lost. */
+        /** Take over the id. The other process loses its registration. */
         TAKE_OVER
     }
 
     /** What to do if no port is given. */
     public enum MissingPortPolicy {
-        /** Register the port at which this program listens. */
+        /** Register the port on which this application listens. */
         DETECT_PORT,
         /** Register without a port: consumers see the instance, but can't call it. */
         NO_PORT

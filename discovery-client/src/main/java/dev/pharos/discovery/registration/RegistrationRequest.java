@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Describes an instance to register. Only the name of the service is required: the port is detected if this program
- * listens at a single port, or if {@code server.port}, {@code SERVER_PORT} or {@code PORT} names one. Immutable.
+ * An immutable description of an instance to register. Only the name of the service is required. The port is detected
+ * if this application listens on a single port, or if {@code server.port}, {@code SERVER_PORT} or {@code PORT}
+ * specifies a port.
  *
  * <pre>{@code
  * RegistrationRequest.of("orders")
@@ -25,10 +26,10 @@ import java.util.UUID;
  *         .withChecks(HealthCheck.http("http://127.0.0.1:8080/health"))
  * }</pre>
  *
- * @param id by default {@code HOST:PORT} with the main port. No other program can listen there, so an instance that is
- *     already registered under this id is dead, and is replaced
- * @param host detected by default; see {@link AdvertisedAddress}
- * @param ports by name, the main one first; detected if there are none
+ * @param id the id of the instance, by default {@code HOST:PORT} with the main port. No other process can listen on
+ *     that address, so an instance that is already registered under the default id is dead, and is replaced
+ * @param host the host to register, which is detected by default (see {@link AdvertisedAddress})
+ * @param ports the ports by name, with the main port first. If the map is empty, the port is detected
  * @param status the initial status, such as {@link InstanceStatus#WARMING}
  */
 public record RegistrationRequest(
@@ -67,8 +68,8 @@ public record RegistrationRequest(
     }
 
     /**
-     * Sets the address for callers in other sites, such as that of a gateway. It is kept among the attributes, so set
-     * those first.
+     * Sets the address for callers in other sites, such as the address of a gateway. The address is stored in the
+     * attributes, so call {@link #withAttributes} before this method.
      *
      * @param address {@code HOST}, or {@code HOST:PORT} for another main port
      */
@@ -99,7 +100,7 @@ public record RegistrationRequest(
         return new RegistrationRequest(service, id, host, ports, attributes, weight, status, other);
     }
 
-    /** Sets how long a dead instance stays registered; whole seconds. */
+    /** Sets how long the instance stays registered after a crash, in whole seconds. */
     public RegistrationRequest withTtl(Duration duration) {
         return withOptions(new RegistrationOptions(
                 duration,
@@ -109,13 +110,13 @@ public record RegistrationRequest(
                 options.checks()));
     }
 
-    /** Sets how long a closed registration waits at most until all consumers have noticed. */
+    /** Sets the maximum time that closing the registration waits for all consumers to notice. */
     public RegistrationRequest withDrainTimeout(Duration duration) {
         return withOptions(new RegistrationOptions(
                 options.ttl(), duration, options.idConflictPolicy(), options.missingPortPolicy(), options.checks()));
     }
 
-    /** Takes the id over if another program has registered it. */
+    /** Takes over the id if another process has registered it. */
     public RegistrationRequest withTakeOver() {
         return withOptions(new RegistrationOptions(
                 options.ttl(),
@@ -125,7 +126,7 @@ public record RegistrationRequest(
                 options.checks()));
     }
 
-    /** Registers without a port, for programs that get no calls but are to be visible. */
+    /** Registers without a port, for applications that receive no calls but should be visible in the registry. */
     public RegistrationRequest withoutPort() {
         RegistrationOptions portless = new RegistrationOptions(
                 options.ttl(),

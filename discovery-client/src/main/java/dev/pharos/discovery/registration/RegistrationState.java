@@ -1,23 +1,24 @@
 package dev.pharos.discovery.registration;
 
-/** The state of a {@link Registration}, which has the state diagram. */
+/** The state of a {@link Registration}. See that class for the state diagram. */
 public enum RegistrationState {
-    /** Not registered yet: no server was reached, or another program has the same id. */
+    /** The instance is not registered yet, because no server was reached or another process has the same id. */
     PENDING,
-    /** Registered, but not callable: no port was given, and none or several were detected. */
+    /** The instance is registered but cannot be called. No port was given, and detection found none or several. */
     NO_PORT,
     /** Registered and visible to consumers. */
     REGISTERED,
     /** Registered, but its lease couldn't be renewed in time. */
     UNCERTAIN,
-    /** No longer registered, or possibly not; it is registered again automatically. */
+    /** The instance is no longer registered, or may not be. It is registered again automatically. */
     LOST,
     /**
-     * The registry refuses the instance or its latest change, for example because a grant is missing or the store is
-     * full. Consumers see an older description, or none. It is tried again automatically.
+     * The registry rejects the instance or its latest change, for example because a permission is missing or the store
+     * is full. Consumers see an older description of the instance, or no description. The write is retried
+     * automatically.
      */
     REFUSED,
 
-    /** Closed by the program. */
+    /** The application has closed the registration. */
     CLOSED
 }

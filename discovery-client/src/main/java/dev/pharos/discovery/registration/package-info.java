@@ -1,6 +1,6 @@
 /**
- * Registration of instances: {@link RegistrationRequest} describes one, {@link Registration} keeps it registered, and
- * {@link AdvertisedAddress} detects its address.
+ * Registration of instances: {@link RegistrationRequest} describes an instance, {@link Registration} keeps it
+ * registered, and {@link AdvertisedAddress} detects its address.
  */
 @NullMarked
 package dev.pharos.discovery.registration;

@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a command: exit code 0 means passing, 1 degraded, any other failing. The beginning of its output is the reason.
- * After the timeout it is killed, with the processes that it started.
+ * A probe that runs a command. Exit code 0 means passing, 1 means degraded, and any other code means failing. The
+ * beginning of the command's output becomes the reason. After the timeout, the command and its child processes are
+ * killed.
  *
- * @param command the program and its arguments; not interpreted by a shell
+ * @param command the executable and its arguments, which are not interpreted by a shell
  */
 public record CommandProbe(List<String> command) implements Probe {
     private static final int MAX_OUTPUT_BYTES = 1024;

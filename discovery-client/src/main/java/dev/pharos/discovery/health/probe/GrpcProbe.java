@@ -51,7 +51,7 @@ public final class GrpcProbe implements Probe {
     }
 
     /**
-     * Checks the server as a whole, without encryption.
+     * Creates a probe that checks the server as a whole, without encryption.
      *
      * @param target {@code host:port}, or any other gRPC target
      */
@@ -59,7 +59,7 @@ public final class GrpcProbe implements Probe {
         return new GrpcProbe(target, "", InsecureChannelCredentials.create());
     }
 
-    /** Checks one service of the server. */
+    /** Returns a probe that checks only the named service of the server. */
     public GrpcProbe withService(String name) {
         return new GrpcProbe(target, name, credentials);
     }

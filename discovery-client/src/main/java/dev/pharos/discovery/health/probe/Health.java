@@ -3,10 +3,10 @@ package dev.pharos.discovery.health.probe;
 import dev.pharos.formats.registry.InstanceStatus;
 import java.util.Locale;
 
-/** The health of a program or a part of it, from best to worst. */
+/** The health of an application or one of its components. The constants are ordered from best to worst. */
 public enum Health {
     PASSING(InstanceStatus.UP),
-    /** It works, but not well, or not for much longer. */
+    /** The application works, but it is impaired or about to fail. */
     DEGRADED(InstanceStatus.DEGRADED),
     FAILING(InstanceStatus.FAILING);
 

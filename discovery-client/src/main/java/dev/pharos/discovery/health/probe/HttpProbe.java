@@ -20,12 +20,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
 /**
- * Sends an HTTP request. Redirects aren't followed, and no proxy is used, unless the given client does so. Connections
- * are reused; add a {@link TcpProbe} if it matters that new ones are accepted. Immutable.
+ * An immutable probe that sends an HTTP request. The probe follows no redirects and uses no proxy, unless the given
+ * client does. Connections are reused, so add a {@link TcpProbe} to check that the server accepts new connections.
  *
- * @param healthyStatuses the status codes that pass; empty for all from 200 to 299
+ * @param healthyStatuses the status codes that pass. An empty set means all codes from 200 to 299
  * @param degradedStatuses the status codes that mean degraded
- * @param expectedBody text that must be in the first 16 KiB of a passing response
+ * @param expectedBody a string that must occur in the first 16 KiB of the response for the probe to pass
  */
 public record HttpProbe(
         HttpRequest request,
@@ -102,7 +102,7 @@ public record HttpProbe(
         degradedStatuses = Set.copyOf(degradedStatuses);
     }
 
-    /** Sends a GET request; 429 (too many requests) means degraded. */
+    /** Creates a probe that sends a GET request. Status 429 (Too Many Requests) means degraded. */
     public static HttpProbe get(String url) {
         return of(HttpRequest.newBuilder(URI.create(url))
                 .header("User-Agent", "pharos-health")

@@ -1,14 +1,17 @@
 package dev.pharos.discovery.health.probe;
 
-/** Checks once whether something works. Implement it for your own checks; a probe belongs to a single health check. */
+/**
+ * Checks once whether something works. Implement this interface for custom checks. A probe must not be shared between
+ * health checks.
+ */
 @FunctionalInterface
 public interface Probe {
-    /** Runs the probe. It may block, and is interrupted after its timeout. Any exception means failing. */
+    /** Runs the probe. This method may block, and is interrupted after the timeout. An exception counts as failing. */
     ProbeResult check() throws Exception;
 
     /**
-     * Called before the first run, with an action that starts the next run early. Call it if a change should be
-     * published without waiting for the interval.
+     * Receives an action that starts the next run early. This method is called before the first run. Run the action if
+     * a change should be published before the interval has elapsed.
      */
     default void onChange(Runnable runEarly) {}
 

@@ -3,7 +3,7 @@ package dev.pharos.discovery.health.probe;
 /**
  * The result of one run of a probe.
  *
- * @param reason for people; a single line, truncated if it is long
+ * @param reason a human-readable explanation, which is reduced to a single line and truncated if it is long
  */
 public record ProbeResult(Health health, String reason) {
     private static final int MAX_REASON_LENGTH = 200;
@@ -41,7 +41,7 @@ public record ProbeResult(Health health, String reason) {
         return failing(described.getMessage() == null ? name : name + ": " + described.getMessage());
     }
 
-    /** Returns this result, but no worse than the limit. */
+    /** Returns this result, with its health raised to {@code limit} if it is worse than the limit. */
     public ProbeResult limitedTo(Health limit) {
         return new ProbeResult(health.orBetter(limit), reason);
     }

@@ -5,9 +5,10 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Health that a part of the program reports itself, for what can't be checked from outside: that a consumer makes
- * progress, or that a cache is filled. Consul calls this a TTL check. Failing until the first report. Thread-safe.
- * Reports are cheap.
+ * A probe to which the application reports its own health. Use it for conditions that cannot be checked from outside,
+ * such as whether a message consumer makes progress or a cache is filled. Consul calls this a TTL check.
+ *
+ * <p>The probe fails until the first report. This class is thread-safe, and reports are cheap.
  */
 public final class SelfReportProbe implements Probe {
     private final long ttlNanos;
@@ -69,8 +70,8 @@ public final class SelfReportProbe implements Probe {
     }
 
     /**
-     * Returns the last report, or fails if it has expired. That must be seen twice: after a suspension of this program,
-     * the reporting code first gets time to report again.
+     * Returns the latest report, or a failing result if the report has expired. Only the second run that finds the
+     * report expired fails, so that the application has time to report again after its process was paused.
      */
     @Override
     public synchronized ProbeResult check() {

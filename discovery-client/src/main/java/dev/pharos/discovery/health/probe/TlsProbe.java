@@ -14,21 +14,21 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Checks the TLS handshake and the expiry of the server's certificate: one that expires soon means degraded, an expired
- * one failing.
+ * A probe that checks the TLS handshake and the expiry of the server's certificate. A certificate that expires soon
+ * means degraded, and an expired certificate means failing.
  *
- * <p><b>Limit.</b> It doesn't check whether the certificate matches the host name, nor who issued it, unless the given
- * context does: what to trust is the clients' decision.
+ * <p><b>Limit.</b> The probe verifies neither the host name nor the issuer of the certificate, unless the given context
+ * does. The server's clients decide which certificates they trust.
  *
- * @param serverName the name that clients use (SNI); the server may choose its certificate by it
- * @param context has a client certificate, if the server requires one
- * @param expiryWarning how long before its expiry a certificate means degraded
+ * @param serverName the name that clients send (SNI), which the server may use to select its certificate
+ * @param context the TLS context, which provides a client certificate if the server requires one
+ * @param expiryWarning how long before the certificate expires the probe starts to report degraded
  */
 public record TlsProbe(String host, int port, String serverName, SSLContext context, Duration expiryWarning)
         implements Probe {
     private static final Duration DEFAULT_EXPIRY_WARNING = Duration.ofDays(14);
 
-    /** Creates a probe that warns two weeks before the expiry. */
+    /** Creates a probe that reports degraded from two weeks before the certificate expires. */
     public static TlsProbe of(String host, int port) {
         return new TlsProbe(host, port, host, trustAllContext(), DEFAULT_EXPIRY_WARNING);
     }

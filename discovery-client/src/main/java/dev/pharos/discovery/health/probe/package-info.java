@@ -3,8 +3,8 @@
  *
  * <p>The package {@code health} decides when probes run, and what follows from their results.
  *
- * <p>Threads: a probe runs on the calling thread, which may block and is interrupted after the timeout. One run at a
- * time.
+ * <p>A probe runs on the calling thread and may block. The thread is interrupted after the timeout. Runs of the same
+ * probe never overlap.
  */
 @NullMarked
 package dev.pharos.discovery.health.probe;
