@@ -23,8 +23,9 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.log.LogMessage;
 
 /**
- * The elections of the application's {@link PharosLeaderOnly} methods. It campaigns from before the first scheduled job
- * until the last method has returned, for which a stop waits up to 30 seconds. Thread-safe.
+ * Runs the elections for the application's {@link PharosLeaderOnly} methods. The application joins the elections before
+ * the first scheduled job runs, and leaves them after the last method has returned. A shutdown waits up to 30 seconds
+ * for running methods. This class is thread-safe.
  */
 public final class Leaderships implements SmartLifecycle {
     private static final Log LOG = LogFactory.getLog(Leaderships.class);
@@ -88,7 +89,10 @@ public final class Leaderships implements SmartLifecycle {
         latch.start();
     }
 
-    /** Returns the leadership, for its term and for guarded writes; empty if this instance doesn't lead. */
+    /**
+     * Returns this instance's leadership of the named election, which provides the term and guarded writes. The result
+     * is empty if this instance is not the leader.
+     */
     public Optional<Leadership> held(String name) {
         return Optional.ofNullable(latches.get(name)).flatMap(LeaderLatch::leadership);
     }
@@ -117,7 +121,7 @@ public final class Leaderships implements SmartLifecycle {
         }
     }
 
-    /** Returns for each election whether this instance leads. */
+    /** Returns whether this instance is the leader, for each election by name. */
     public Map<String, Boolean> states() {
         Map<String, Boolean> states = new TreeMap<>();
         latches.forEach((name, latch) -> states.put(name, latch.hasLeadership()));

@@ -19,9 +19,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * The application's distributed locks, by name. They are {@link ReentrantDistributedLock}s under {@code locks/}, for
- * whose holders a stopping application waits. {@link PharosLocked} and the lock registry for Spring Integration both
- * use them, so they exclude each other. Thread-safe.
+ * Provides the application's distributed locks by name. The locks are {@link ReentrantDistributedLock}s under the
+ * prefix {@code locks/}. During shutdown, the application waits for the threads that hold a lock.
+ *
+ * <p>{@link PharosLocked} and the lock registry for Spring Integration both use these locks, so they exclude each other
+ * if they use the same name. This class is thread-safe.
  */
 public final class NamedLocks implements AutoCloseable {
     private static final String PREFIX = "locks/";
@@ -41,8 +43,8 @@ public final class NamedLocks implements AutoCloseable {
     }
 
     /**
-     * Returns the lock with this name. It behaves like a {@link ReentrantDistributedLock}. While the application stops,
-     * locking throws {@link LockNotAcquiredException} unless the thread already holds a lock.
+     * Returns the lock with this name. It behaves like a {@link ReentrantDistributedLock}. During shutdown, an attempt
+     * to acquire the lock throws {@link LockNotAcquiredException} unless the thread already holds a lock.
      */
     public Lock obtain(String name) {
         return new CountedLock(name);
@@ -53,8 +55,8 @@ public final class NamedLocks implements AutoCloseable {
     }
 
     /**
-     * Returns the handle of a lock that this thread has acquired, for its fencing token and for guarded writes. Don't
-     * close it.
+     * Returns the handle of a lock that this thread has acquired, for its fencing token and for guarded writes. Do not
+     * close the handle.
      *
      * @throws IllegalMonitorStateException if this thread hasn't acquired the lock
      */
@@ -93,7 +95,10 @@ public final class NamedLocks implements AutoCloseable {
         }
     }
 
-    /** Waits up to 30 seconds for the holders, because the session closes next and releases their locks. */
+    /**
+     * Waits up to 30 seconds for threads that hold a lock, because the session is closed next, which releases the
+     * locks.
+     */
     @Override
     public void close() {
         holders.close("a lock");

@@ -7,7 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method only in the instance that leads, and skips it in all others. The method must return nothing.
+ * Runs a method only in the application instance that is the leader, and skips the method in all other instances. The
+ * method must not return a value.
  *
  * <pre>{@code
  * @Scheduled(fixedDelay = 1000)
@@ -15,9 +16,9 @@ import java.lang.annotation.Target;
  * public void sendReminders() { ... }
  * }</pre>
  *
- * <p>An instance leads until it stops or loses its session. As with {@code @Transactional}, a call from the same object
- * isn't intercepted. A method that loses the leadership isn't stopped. Protect its writes with
- * {@link Leaderships#held}.
+ * <p>An instance remains the leader until it stops or loses its session. As with {@code @Transactional}, a call from
+ * the same object is not intercepted. A running method is not stopped if the instance loses the leadership, so protect
+ * its writes with {@link Leaderships#held}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method under a distributed lock, so that only one thread of all applications runs it at a time.
+ * Runs a method under a distributed lock, so that only one thread across all applications runs the method at a time.
  *
  * <pre>{@code
  * @PharosLocked(value = "order-#{#id}", waitFor = "10s")
@@ -18,7 +18,7 @@ import java.lang.annotation.Target;
  * {@link dev.pharos.recipes.lock.LockNotAcquiredException}. The lock is reentrant, and is held around the method's
  * transaction. As with {@code @Transactional}, a call from the same object isn't intercepted.
  *
- * <p>A method that loses its lock isn't stopped. Protect its writes with {@link NamedLocks#held}.
+ * <p>A running method is not stopped if it loses its lock, so protect its writes with {@link NamedLocks#held}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -34,9 +34,9 @@ public @interface PharosLocked {
     String waitFor() default "0s";
 
     /**
-     * How long the lock stays held from its start, even if the method returns or the application stops earlier. With
-     * this, a short job doesn't run again on an instance whose clock is a little late, or after a redeployment. Can't
-     * be combined with {@link #waitFor}.
+     * The minimum time for which the lock stays held after it was acquired, even if the method returns or the
+     * application stops earlier. This prevents a short job from running again on an instance whose clock is slightly
+     * behind, or after a redeployment. This attribute cannot be combined with {@link #waitFor}.
      */
     String holdAtLeast() default "0s";
 }

@@ -1,7 +1,7 @@
 /**
- * Locks by name, and the annotations that guard methods with a lock or a leadership.
+ * Named locks, and the annotations that guard methods with a lock or a leader election.
  *
- * <p>Threads: thread-safe. A guarded method runs on the thread of its caller.
+ * <p>The classes are thread-safe. A guarded method runs on the thread of its caller.
  */
 @NullMarked
 package dev.pharos.spring.coordination;

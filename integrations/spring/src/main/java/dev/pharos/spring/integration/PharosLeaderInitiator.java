@@ -15,9 +15,11 @@ import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 
 /**
- * Campaigns for the role of a Spring Integration candidate, and publishes the events that start and stop the endpoints
- * of that role. Declare it as a bean. The next candidate leads after {@link Candidate#onRevoked} has returned, unless
- * this one has lost its session. Thread-safe.
+ * Enters a Spring Integration candidate in the election for its role, and publishes the events that start and stop the
+ * endpoints of that role. Declare the initiator as a bean.
+ *
+ * <p>The next candidate becomes the leader only after {@link Candidate#onRevoked} has returned, unless this candidate
+ * has lost its session. This class is thread-safe.
  */
 public final class PharosLeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
     private final Session session;
@@ -31,12 +33,12 @@ public final class PharosLeaderInitiator implements SmartLifecycle, ApplicationE
         this.candidate = candidate;
     }
 
-    /** Campaigns with a random id, and only publishes events. */
+    /** Creates an initiator that only publishes events. Its candidate has a random id. */
     public PharosLeaderInitiator(Session session, String role) {
         this(session, new DefaultCandidate(UUID.randomUUID().toString(), role));
     }
 
-    /** Returns the object that says whether this candidate leads, and lets it yield. */
+    /** Returns the context, which reports whether this candidate is the leader and lets it yield the leadership. */
     public Context getContext() {
         return context;
     }

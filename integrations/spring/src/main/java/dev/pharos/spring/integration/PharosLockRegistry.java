@@ -5,11 +5,11 @@ import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Spring Integration's lock registry. The name of a lock is the {@code toString()} of its key. Locks are fair and
- * reentrant, and stay held as long as the application lives and reaches the cluster. Thread-safe.
+ * A lock registry for Spring Integration. The name of a lock is the {@code toString()} of its key. Locks are fair and
+ * reentrant, and do not expire as long as the application runs and can reach the cluster. This class is thread-safe.
  *
- * <p>The locks behave like a {@link dev.pharos.recipes.lock.ReentrantDistributedLock}. {@link NamedLocks#held} has
- * their fencing tokens.
+ * <p>Each lock behaves like a {@link dev.pharos.recipes.lock.ReentrantDistributedLock}. Use {@link NamedLocks#held} to
+ * obtain its fencing token.
  */
 public final class PharosLockRegistry implements LockRegistry<Lock> {
     private final NamedLocks locks;

@@ -1,7 +1,7 @@
 /**
  * The lock registry and the leader election of Spring Integration.
  *
- * <p>Threads: thread-safe. Candidates are called on a callback thread of the client.
+ * <p>The classes are thread-safe. Candidates are called on a callback thread of the client.
  */
 @NullMarked
 package dev.pharos.spring.integration;

@@ -26,7 +26,8 @@ public final class PharosHealthIndicator implements HealthIndicator {
      * The options of the health indicator.
      *
      * @param enabled Whether to report the health of the connection to Pharos.
-     * @param failureStatus Status while the cluster doesn't answer. Use DOWN if the application can't work without it.
+     * @param failureStatus Status to report while the cluster is unavailable. Use DOWN if the application cannot work
+     *     without the cluster.
      * @param timeout How long the indicator waits for the cluster.
      */
     @ConfigurationProperties("management.health.pharos")

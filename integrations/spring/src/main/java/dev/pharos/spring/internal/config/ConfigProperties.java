@@ -8,14 +8,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Where imported configuration is stored, and how it is refreshed.
  *
- * @param enabled Whether to import configuration if spring.config.import asks for it.
- * @param prefix Folder of the keys.
- * @param home Site in which the configuration is written. Other sites read their copy of it. Needs pharos.site.
- * @param name Name of this application's configuration. The value of spring.application.name by default.
+ * @param enabled Whether to import configuration if spring.config.import requests it.
+ * @param prefix Prefix of the configuration keys.
+ * @param home Site in which the configuration is written. Other sites read their own copy. Requires pharos.site.
+ * @param name Name of this application's configuration. Defaults to spring.application.name.
  * @param defaultContext Name of the configuration that all applications share.
- * @param profileSeparator Text between the name and the profile in the folder of single keys.
- * @param format How to read the single key named by data-key. Files are recognised by their extension.
- * @param dataKey The single key that contains a whole document, if the format is yaml or properties.
+ * @param profileSeparator Separator between the name and the profile in the prefix of individual keys.
+ * @param format Format of the key that data-key names. Files are recognised by their extension.
+ * @param dataKey Name of the key that contains a whole document, if the format is yaml or properties.
  */
 @ConfigurationProperties("pharos.config")
 public record ConfigProperties(
@@ -30,16 +30,17 @@ public record ConfigProperties(
         @DefaultValue Watch watch) {
 
     /**
-     * The start of the application.
+     * Properties that apply at startup.
      *
-     * @param timeout How long the first import waits for servers that are slow to answer.
-     * @param cacheDir Folder that keeps the last good configuration; ~/.pharos/config by default, and none if empty.
+     * @param timeout How long the first import waits for servers that are slow to respond.
+     * @param cacheDir Directory that caches the last valid configuration. Defaults to ~/.pharos/config. An empty value
+     *     disables the cache.
      */
     @ConfigurationProperties("pharos.config")
     public record Start(
             @DefaultValue("30s") Duration timeout, @Nullable String cacheDir) {}
 
-    /** The formats of Spring Cloud Consul. {@code KEY_VALUE} and {@code FILES} both read single keys and files. */
+    /** The formats of Spring Cloud Consul. {@code KEY_VALUE} and {@code FILES} both read individual keys and files. */
     public enum Format {
         KEY_VALUE,
         FILES,
@@ -52,7 +53,7 @@ public record ConfigProperties(
     }
 
     /**
-     * The refresh at run time.
+     * Properties for refreshing the configuration at run time.
      *
      * @param enabled Whether to refresh the application when its configuration changes.
      * @param delay How long changes are batched before a refresh.

@@ -14,12 +14,12 @@ import org.springframework.util.StringUtils;
 /**
  * How the application connects to Pharos.
  *
- * @param enabled Whether to use Pharos at all.
+ * @param enabled Whether to enable the Pharos integration.
  * @param endpoints Client URLs of the members, or of an agent.
  * @param namespace Prefix that is added to all keys, to separate environments that share a cluster.
  * @param site Name of the site that the application runs in, if there are several.
  * @param callTimeout Timeout of one call, including failover to other members.
- * @param sessionTtl How long a dead application keeps its locks and leaderships. Whole seconds.
+ * @param sessionTtl How long a crashed application keeps its locks and leaderships, in whole seconds.
  */
 @ConfigurationProperties("pharos")
 public record PharosProperties(
@@ -36,7 +36,7 @@ public record PharosProperties(
     /**
      * The files for https endpoints, in PEM format.
      *
-     * @param caCert Path of the CA certificates that sign the members' certificates. The JVM's by default.
+     * @param caCert Path of the CA certificates that sign the members' certificates. Defaults to the JVM's trust store.
      * @param cert Path of the application's certificate.
      * @param key Path of the private key of the application's certificate.
      */
@@ -56,12 +56,12 @@ public record PharosProperties(
     }
 
     /**
-     * The login at a cluster with users.
+     * The credentials for a cluster that has authentication enabled.
      *
      * @param username Name of the user.
      * @param password Password of the user.
      * @param passwordFile Path of a file with the password, which is read again at each login.
-     * @param tokenFile Path of a file with an auth token, instead of a user.
+     * @param tokenFile Path of a file with an auth token, which is used instead of a username and password.
      */
     public record Auth(
             @Nullable String username,
@@ -94,9 +94,10 @@ public record PharosProperties(
     /**
      * A server inside the application, for development and tests.
      *
-     * @param enabled Whether to start the server, and to use it instead of the endpoints, TLS files and login.
-     * @param port Port of the server on the loopback interface, or 0 for any free one.
-     * @param dataDir Folder that keeps the data between runs. By default, the data is deleted at the end.
+     * @param enabled Whether to start an embedded server. If true, the endpoints, TLS files and credentials are
+     *     ignored.
+     * @param port Port of the server on the loopback interface, or 0 for any free port.
+     * @param dataDir Directory that stores the data between runs. By default, the data is deleted at shutdown.
      */
     public record Embedded(
             @DefaultValue("false") boolean enabled,

@@ -157,10 +157,11 @@ public final class PharosDiscoveryClient
     /**
      * How the application finds services.
      *
-     * @param enabled Whether to register this application and to find others.
-     * @param order Position among the application's discovery clients. The lowest that knows a service answers.
-     * @param timeout How long the first lookup of a service, and the registration at the start, wait for the registry.
-     * @param cacheDir Folder that keeps the known instances, so that the application can start during an outage.
+     * @param enabled Whether to register this application and to discover other services.
+     * @param order Order among the application's discovery clients. Of the clients that know a service, the client with
+     *     the lowest order is used.
+     * @param timeout How long the first lookup of a service, and the registration at startup, wait for the registry.
+     * @param cacheDir Directory that caches the known instances, so that the application can start during an outage.
      * @param loadBalancer Whether Pharos chooses among the instances, instead of Spring Cloud's round robin.
      */
     @ConfigurationProperties("pharos.discovery")

@@ -8,15 +8,15 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Whether and how long the application is registered.
+ * Properties that control the registration of the application.
  *
  * @param register Whether to register this application.
- * @param serviceName Name of the service. The value of spring.application.name by default.
- * @param instanceId Id of this instance, unique in the service. HOST:PORT by default.
- * @param ttl How long a dead instance stays registered. Whole seconds.
- * @param failFast Whether the start fails if the registry doesn't confirm the registration in time.
- * @param drainTimeout How long the shutdown waits at most until all consumers have seen that this instance stops.
- * @param gracePeriod How long the web server then still accepts calls that were already on their way.
+ * @param serviceName Name of the service. Defaults to spring.application.name.
+ * @param instanceId Id of this instance, which must be unique within the service. Defaults to HOST:PORT.
+ * @param ttl How long the instance stays registered after a crash, in whole seconds.
+ * @param failFast Whether startup fails if the registry does not confirm the registration in time.
+ * @param drainTimeout Maximum time that shutdown waits for all consumers to see that this instance is stopping.
+ * @param gracePeriod How long the web server keeps accepting requests after draining, for requests still in transit.
  */
 @ConfigurationProperties("pharos.discovery")
 public record RegistrationProperties(
@@ -29,15 +29,15 @@ public record RegistrationProperties(
         @DefaultValue("1s") Duration gracePeriod) {
 
     /**
-     * Where others reach the application.
+     * The address at which consumers reach the application.
      *
-     * @param hostname Host name to register. By default, the IP address from which the registry is reached.
+     * @param hostname Host name to register. Defaults to the IP address from which the registry is reached.
      * @param ipAddress IP address to register.
      * @param preferIpAddress Whether to register the IP address instead of the host name.
-     * @param port Port to register. That of the web server by default.
-     * @param managementPort Port of the Actuator to register. That of the management server by default.
-     * @param scheme Either http or https. By default, https if the web server uses TLS.
-     * @param ports Further ports by name, such as grpc.
+     * @param port Port to register. Defaults to the port of the web server.
+     * @param managementPort Actuator port to register. Defaults to the port of the management server.
+     * @param scheme Scheme to register, either http or https. Defaults to https if the web server uses TLS.
+     * @param ports Additional ports to register, by name, such as grpc.
      */
     @ConfigurationProperties("pharos.discovery")
     public record Address(
@@ -50,13 +50,13 @@ public record RegistrationProperties(
             @DefaultValue Map<String, Integer> ports) {}
 
     /**
-     * What others know about the instance.
+     * The attributes that the instance publishes to consumers.
      *
-     * @param instanceZone Zone of this instance. Its own calls prefer instances in the same zone.
+     * @param instanceZone Zone of this instance. Calls from this instance prefer instances in the same zone.
      * @param version Version of the application.
-     * @param weight Share of the calls, relative to the other instances.
+     * @param weight Share of the calls that this instance receives, relative to the other instances.
      * @param tags Tags, by which consumers and DNS queries can select instances.
-     * @param metadata Further names and values.
+     * @param metadata Additional key-value pairs to publish with the instance.
      */
     @ConfigurationProperties("pharos.discovery")
     public record Attributes(
@@ -67,12 +67,12 @@ public record RegistrationProperties(
             @DefaultValue Map<String, String> metadata) {}
 
     /**
-     * The application's check of its own health. While it fails, the instance gets no calls.
+     * The application's check of its own health. While the check fails, the instance receives no calls.
      *
-     * @param healthCheckPath Path to check at the management port or the main port, such as /actuator/health.
+     * @param healthCheckPath Path to check on the management port or the main port, such as /actuator/health.
      * @param healthCheckUrl Complete URL to check, instead of the path.
-     * @param healthCheckInterval Time between two checks.
-     * @param healthCheckTimeout Time after which a check has failed.
+     * @param healthCheckInterval Interval between health checks.
+     * @param healthCheckTimeout Time after which a health check counts as failed.
      */
     @ConfigurationProperties("pharos.discovery")
     public record Check(
