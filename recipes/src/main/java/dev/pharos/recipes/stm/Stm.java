@@ -19,6 +19,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Limits.</b> A {@link CallOutcomeUnknownException} means that it is impossible to determine whether the
  * transaction was applied. This exception follows every lost response if no commit condition checks a key that the
  * transaction writes. That is the case if the transaction read nothing or, below the strictest level, read only keys
- * that it does not write. A transaction is limited to about 120 keys. The function must have no side effects, because
+ * that it does not write. A transaction is limited to about 120 keys, or about 60 if it both reads and writes them. The function must have no side effects, because
  * it may run several times.
  *
  * <p>This class is immutable and thread-safe.
@@ -86,10 +87,12 @@ public final class Stm {
 
     /**
      * Returns a copy that commits only while the given conditions are true, such as the guard of a lock or a
-     * leadership. The conditions replace any earlier guards.
+     * leadership. Earlier guards continue to apply.
      */
     public Stm withGuard(Compare... conditions) {
-        return new Stm(client, isolation, maxAttempts, List.of(conditions));
+        List<Compare> all =
+                Stream.concat(guards.stream(), Stream.of(conditions)).toList();
+        return new Stm(client, isolation, maxAttempts, all);
     }
 
     /**

@@ -187,7 +187,7 @@ final class StmTest extends SharedServerTestBase {
 
     @Test
     void a_failed_guard_ends_the_transaction() {
-        Stm guarded = Stm.of(client).withGuard(Compare.exists("leader"));
+        Stm guarded = Stm.of(client).withGuard(Compare.exists("leader")).withGuard(Compare.absent("never"));
         assertThatThrownBy(() -> guarded.run(tx -> {
                     tx.put("a", tx.get("b").orElseThrow() + "!");
                     return true;
