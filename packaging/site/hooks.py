@@ -5,6 +5,7 @@ import json
 import logging
 import os
 import re
+import shutil
 import socket
 import subprocess
 import tempfile
@@ -16,6 +17,7 @@ from mkdocs.structure.files import File
 
 LOG = logging.getLogger("mkdocs.hooks")
 ROOT = Path(__file__).resolve().parents[2]
+PRODUCT = ROOT / "target/site-product"
 REPOSITORY = re.search(r"<pharos.url>(.*)</pharos.url>", (ROOT / "pom.xml").read_text())[1]
 TIMEOUT_SECONDS = 180
 
@@ -34,6 +36,7 @@ test server. [The Java API](java-api.md) says where to begin and what is stable.
 
 
 def on_files(files, config):
+    install_product()
     pages = {"commands": commands(), "metrics": metrics(), "spring-properties": spring_properties(), "javadoc": JAVADOC}
     for name, text in pages.items():
         files.append(File.generated(config, f"reference/{name}.md", content=text))
@@ -55,14 +58,23 @@ def on_page_markdown(markdown, page, **_):
     return re.sub(r"]\((\.\./[^)#\s]*)(#[^)\s]*)?\)", relink, markdown)
 
 
+def install_product():
+    """Arranges the built jars as in a distribution, whose launchers neither build nor train."""
+    shutil.rmtree(PRODUCT, ignore_errors=True)
+    shutil.copytree(ROOT / "bin", PRODUCT / "bin")
+    (PRODUCT / "lib").mkdir()
+    for module in ["server", "cli", "agent", "haproxy-template"]:
+        for jar in (ROOT / module).glob(f"target/*/lib/pharos-{module}-*.jar"):
+            (PRODUCT / "lib" / jar.name).symlink_to(jar)
+
+
 def launcher(command):
     program, *arguments = command.split()
-    return [ROOT / "bin" / program, *arguments]
+    return [PRODUCT / "bin" / program, *arguments]
 
 
 def help_of(command):
-    return subprocess.run(
-        launcher(command), check=True, text=True, stdout=subprocess.PIPE, timeout=TIMEOUT_SECONDS).stdout.strip()
+    return subprocess.check_output(launcher(command), text=True, stderr=subprocess.STDOUT, timeout=TIMEOUT_SECONDS).strip()
 
 
 def commands():
