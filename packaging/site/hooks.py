@@ -4,6 +4,7 @@ import contextlib
 import json
 import logging
 import os
+import random
 import re
 import shutil
 import socket
@@ -88,9 +89,15 @@ def commands():
     return "\n\n".join(page)
 
 
-def free_address():
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return f"127.0.0.1:{server.getsockname()[1]}"
+def free_addresses(count):
+    """Chooses ports below the ephemeral range, so that no outgoing connection takes them before they are used."""
+    addresses = []
+    for port in random.sample(range(10000, 20000), 1000):
+        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            addresses.append(f"127.0.0.1:{port}")
+        if len(addresses) == count:
+            break
+    return addresses
 
 
 @contextlib.contextmanager
@@ -125,7 +132,7 @@ def scrape(address):
 
 
 def metrics():
-    client, peer, agent, dns, endpoint, template = (free_address() for _ in range(6))
+    client, peer, agent, dns, endpoint, template = free_addresses(6)
     member = f"pharos --listen-client-urls http://{client} --advertise-client-urls http://{client} --listen-peer-urls http://{peer}"
     page = ["# Metrics",
             "This page is generated from the `/metrics` endpoints of processes that have just started. Some further metrics "

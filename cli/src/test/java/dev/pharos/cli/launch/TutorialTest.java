@@ -44,8 +44,10 @@ final class TutorialTest {
             shell.set("PATH", path);
             shell.set("PHAROS_CLUSTER_DIR", ""); // The tutorial uses the default directory.
             installScripts();
+            Path script = Files.writeString(root.resolve("tutorial.sh"), CLEANUP + script(shell.basePort()));
 
-            Ended ended = shell.shell(CLEANUP + script(shell.basePort()));
+            // The timeout of the test cannot interrupt a shell that waits.
+            Ended ended = shell.shell("timeout -k 10 540 bash -e -o pipefail '" + script + "'");
 
             assertThat(ended.exitCode()).as("%s%n%s", ended.out(), ended.err()).isZero();
             verify(ended.out());
