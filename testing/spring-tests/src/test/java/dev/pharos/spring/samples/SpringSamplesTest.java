@@ -143,6 +143,7 @@ class SpringSamplesTest extends ProcessFixture {
                     "--initial-cluster=m0=%s,m1=%s,m2=%s".formatted(peers.toArray())));
             members.add(start(memberCommands.get(i)));
         }
+        members.forEach(member -> member.awaitOutput("ready to serve client requests"));
         return members;
     }
 
