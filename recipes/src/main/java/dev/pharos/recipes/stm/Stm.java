@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Limits.</b> A {@link CallOutcomeUnknownException} means that it is impossible to determine whether the
  * transaction was applied. This exception follows every lost response if no commit condition checks a key that the
  * transaction writes. That is the case if the transaction read nothing or, below the strictest level, read only keys
- * that it does not write. A transaction is limited to about 120 keys, or about 60 if it both reads and writes them. The function must have no side effects, because
- * it may run several times.
+ * that it does not write. A transaction is limited to about 120 keys, or about 60 if it both reads and writes them. The
+ * function must have no side effects, because it may run several times.
  *
  * <p>This class is immutable and thread-safe.
  */
