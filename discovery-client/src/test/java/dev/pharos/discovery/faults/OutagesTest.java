@@ -93,6 +93,7 @@ final class OutagesTest {
                 Registration b = register(distant, "b")) {
             SnapshotWaiter.awaitAvailable(others, BOTH);
             SnapshotWaiter.awaitAvailable(distant.service(SERVICE), BOTH);
+            b.registered().join();
             CompletableFuture<Void> lost = whenState(RegistrationState.LOST, b);
             proxy.block();
             lost.join();
@@ -181,6 +182,8 @@ final class OutagesTest {
                 try (Registration c = register(discovery, "c")) {
                     ServiceSnapshot all = SnapshotWaiter.awaitAvailable(view, Set.of("a", "b", "c"));
                     assertThat(all.preserved()).isEmpty();
+                    // The view can receive the event before the registration receives the response to its write.
+                    c.registered().join();
                     assertThat(c.state()).isEqualTo(RegistrationState.REGISTERED);
                 }
                 a.registered().join();
