@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.lease;
 
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
+
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.ExponentialBackoff;
@@ -30,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * Proposals may complete on any thread.
  */
 public final class LeaseReaper {
-    private static final System.Logger LOG = System.getLogger(LeaseReaper.class.getName());
-
     private final LeaseStore leases;
     private final LeaseProposals proposals;
     private final Limits limits;
@@ -99,24 +99,17 @@ public final class LeaseReaper {
             LeaseStore leases, LeaseProposals proposals, ScheduledExecutorService thread, LongSupplier nanoClock) {
         LeaseReaper reaper = new LeaseReaper(leases, proposals, Limits.defaults(), thread, nanoClock);
         long millis = Limits.defaults().checkInterval().toMillis();
-        return thread.scheduleWithFixedDelay(reaper::check, millis, millis, TimeUnit.MILLISECONDS);
+        return repeat(thread, reaper::check, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Runs one check. Never throws, because that would end the periodic schedule. */
+    /** Runs one check. */
     public void check() {
-        try {
-            processResults();
-            if (backoff.mayRetry(nanoClock.getAsLong())) {
-                retry();
-                revokeExpired();
-            }
-            checkpoints.check();
-        } catch (RuntimeException bug) {
-            LOG.log(
-                    System.Logger.Level.ERROR,
-                    "checking for expired leases failed; trying again at the next check",
-                    bug);
+        processResults();
+        if (backoff.mayRetry(nanoClock.getAsLong())) {
+            retry();
+            revokeExpired();
         }
+        checkpoints.check();
     }
 
     private void retry() {

@@ -1,6 +1,7 @@
 package dev.pharos.server.network;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
 import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.wire.error.EtcdError;
@@ -11,10 +12,10 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Error;
-import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -83,9 +84,12 @@ final class ChunkedResponseWriter {
                 return;
             }
             progressNanos = System.nanoTime();
-            progressCheck = http2.loop()
-                    .scheduleWithFixedDelay(
-                            this::checkProgress, CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            progressCheck = repeat(
+                    http2.loop(),
+                    this::checkProgress,
+                    CHECK_INTERVAL_MILLIS,
+                    CHECK_INTERVAL_MILLIS,
+                    TimeUnit.MILLISECONDS);
             awaitMemory();
         });
     }

@@ -1,5 +1,6 @@
 package dev.pharos.wire.internal;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GenericFutureListener;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -61,11 +63,13 @@ public final class DetachedFutures {
     }
 
     /**
-     * Runs a task with a fixed delay until the executor is shut down. An exception is logged, and does not cancel the
-     * later runs, as it silently would with {@code scheduleWithFixedDelay}.
+     * Runs a task with a fixed delay until the result is cancelled or the executor is shut down. An exception is
+     * logged, and does not cancel the later runs, as it silently would with {@code scheduleWithFixedDelay}.
      */
-    public static void repeat(ScheduledExecutorService timer, Runnable task, long first, long delay, TimeUnit unit) {
-        Object unused = timer.scheduleWithFixedDelay(() -> runAndLog(task), first, delay, unit);
+    @CanIgnoreReturnValue
+    public static ScheduledFuture<?> repeat(
+            ScheduledExecutorService timer, Runnable task, long first, long delay, TimeUnit unit) {
+        return timer.scheduleWithFixedDelay(() -> runAndLog(task), first, delay, unit);
     }
 
     private static void runAndLog(Runnable task) {

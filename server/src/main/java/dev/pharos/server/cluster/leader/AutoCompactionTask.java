@@ -1,5 +1,6 @@
 package dev.pharos.server.cluster.leader;
 
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.kvstore.operations.KvOperations;
@@ -9,7 +10,6 @@ import dev.pharos.server.config.CompactionOptions.Retention;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.error.EtcdError;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +33,7 @@ public final class AutoCompactionTask {
         compactorFor(retention).ifPresent(compactor -> {
             AutoCompactionTask task = new AutoCompactionTask(compactor, member, timer, log);
             long intervalMillis = compactor.intervalMillis();
-            Future<?> unused =
-                    timer.scheduleAtFixedRate(task::check, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+            repeat(timer, task::check, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
         });
     }
 
@@ -48,17 +47,12 @@ public final class AutoCompactionTask {
                 : Optional.empty();
     }
 
-    /** Never throws, because that would end the schedule. */
     private void check() {
-        try {
-            long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-            if (member.isLeader()) {
-                compactor.due(now, member.store().revision()).ifPresent(this::compact);
-            } else {
-                compactor.observe(now, member.store().revision());
-            }
-        } catch (RuntimeException failure) {
-            log.warn("auto compaction failed").with(failure).write();
+        long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        if (member.isLeader()) {
+            compactor.due(now, member.store().revision()).ifPresent(this::compact);
+        } else {
+            compactor.observe(now, member.store().revision());
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.server.cluster.leader;
 
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
+
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.raft.model.MemberSet;
@@ -27,7 +29,7 @@ public final class SingleVoterElection implements Runnable {
 
     public static void start(RaftNode<AppliedResult> node, long memberId, ScheduledExecutorService timer) {
         SingleVoterElection election = new SingleVoterElection(node, memberId);
-        election.schedule.set(timer.scheduleWithFixedDelay(election, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
+        election.schedule.set(repeat(timer, election, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.pharos.server.cluster.peer;
 
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
+
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.model.Snapshot;
@@ -62,10 +64,12 @@ public final class PeerNetwork implements Transport, AutoCloseable {
         this.snapshotSender = new SnapshotSender(context, snapshots.source());
         this.requestRouter = new RaftRequestRouter(context, registry, snapshotReceiver);
         long nanos = context.options().heartbeatInterval().toNanos();
-        this.heartbeats = context.dialer()
-                .nextLoop()
-                .scheduleWithFixedDelay(
-                        () -> registry.forEach(PeerConnections::heartbeat), nanos, nanos, TimeUnit.NANOSECONDS);
+        this.heartbeats = repeat(
+                context.dialer().nextLoop(),
+                () -> registry.forEach(PeerConnections::heartbeat),
+                nanos,
+                nanos,
+                TimeUnit.NANOSECONDS);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.pharos.server.cluster.peer.connection;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -359,7 +360,7 @@ public final class PeerConnections {
 
         void start() {
             long nanos = context.options().probeInterval().toNanos();
-            loop.execute(() -> schedule = loop.scheduleWithFixedDelay(this::probe, nanos, nanos, TimeUnit.NANOSECONDS));
+            loop.execute(() -> schedule = repeat(loop, this::probe, nanos, nanos, TimeUnit.NANOSECONDS));
         }
 
         void close() {
