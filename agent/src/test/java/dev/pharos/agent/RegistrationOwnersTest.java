@@ -231,7 +231,7 @@ final class RegistrationOwnersTest {
         String url = cluster.clientUrl() + "/no-such-page";
         as("checked").put(REGISTER, "{'Name':'checked','ID':'curious','Check':{'HTTP':'" + url + "','Interval':'1s'}}");
 
-        await(() -> assertThat(as("checked").get("agent/checks").body()).contains("\"Output\":\"answer 404\""));
+        await(() -> assertThat(as("checked").get("agent/checks").body()).contains("\"Output\":\"HTTP status 404\""));
         String grpc = cluster.endpoint() + "/no-such-service";
         as("checked")
                 .put(REGISTER, "{'Name':'checked','ID':'curious','Check':{'GRPC':'" + grpc + "','Interval':'1s'}}");

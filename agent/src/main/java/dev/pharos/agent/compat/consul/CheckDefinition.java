@@ -181,7 +181,8 @@ record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Ta
                         .withClient(HTTP_CLIENTS.computeIfAbsent(
                                 List.of(isDirect || !policy.followsRedirects(), trustsAll),
                                 choices -> newHttpClient(choices.get(0), choices.get(1))));
-                return HealthCheck.of("http", policy.allows(address) ? probe : new WithoutContent(probe));
+                return HealthCheck.of(
+                        "http", policy.allows(address) ? probe : new WithoutContent(probe.withoutBodyInResults()));
             });
         } catch (IllegalArgumentException invalid) {
             throw new RefusedException(
@@ -189,17 +190,15 @@ record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Ta
         }
     }
 
-    /** A service can name any address as its own, so it must not learn what that address responds. */
+    /**
+     * Hides the messages of a probe's exceptions, which can quote the response. A service can name any address as its
+     * own, so it must not learn what that address responds.
+     */
     private record WithoutContent(Probe probe) implements Probe {
         @Override
         public ProbeResult check() throws Exception {
             try {
-                ProbeResult result = probe.check();
-                return new ProbeResult(
-                        result.health(),
-                        result.reason()
-                                .replaceFirst("(?s)^(answer \\d+) .*", "$1")
-                                .replaceFirst("^answer 3\\d\\d$", "$0; redirects are not followed"));
+                return probe.check();
             } catch (IOException | IllegalArgumentException malformed) {
                 return ProbeResult.failing(
                         "no valid HTTP response: " + malformed.getClass().getSimpleName());

@@ -26,13 +26,15 @@ import java.util.concurrent.Flow;
  * @param healthyStatuses the status codes that pass. An empty set means all codes from 200 to 299
  * @param degradedStatuses the status codes that mean degraded
  * @param expectedBody a string that must occur in the first 16 KiB of the response for the probe to pass
+ * @param reportsBody whether the reason of a result includes the beginning of the response
  */
 public record HttpProbe(
         HttpRequest request,
         HttpClient client,
         Set<Integer> healthyStatuses,
         Set<Integer> degradedStatuses,
-        String expectedBody)
+        String expectedBody,
+        boolean reportsBody)
         implements Probe {
     private static final int MAX_BODY_BYTES = 16 * 1024;
     private static final int TOO_MANY_REQUESTS = 429;
@@ -110,31 +112,36 @@ public record HttpProbe(
     }
 
     public static HttpProbe of(HttpRequest request) {
-        return new HttpProbe(request, SharedClient.CLIENT, Set.of(), Set.of(TOO_MANY_REQUESTS), "");
+        return new HttpProbe(request, SharedClient.CLIENT, Set.of(), Set.of(TOO_MANY_REQUESTS), "", true);
     }
 
     public HttpProbe withHeader(String name, String value) {
         HttpRequest copy = HttpRequest.newBuilder(request, (known, its) -> true)
                 .setHeader(name, value)
                 .build();
-        return new HttpProbe(copy, client, healthyStatuses, degradedStatuses, expectedBody);
+        return new HttpProbe(copy, client, healthyStatuses, degradedStatuses, expectedBody, reportsBody);
     }
 
     /** Sends the request with this client, which may have certificates, a proxy or credentials. */
     public HttpProbe withClient(HttpClient other) {
-        return new HttpProbe(request, other, healthyStatuses, degradedStatuses, expectedBody);
+        return new HttpProbe(request, other, healthyStatuses, degradedStatuses, expectedBody, reportsBody);
     }
 
     public HttpProbe withHealthyStatuses(Integer... statusCodes) {
-        return new HttpProbe(request, client, Set.of(statusCodes), degradedStatuses, expectedBody);
+        return new HttpProbe(request, client, Set.of(statusCodes), degradedStatuses, expectedBody, reportsBody);
     }
 
     public HttpProbe withDegradedStatuses(Integer... statusCodes) {
-        return new HttpProbe(request, client, healthyStatuses, Set.of(statusCodes), expectedBody);
+        return new HttpProbe(request, client, healthyStatuses, Set.of(statusCodes), expectedBody, reportsBody);
     }
 
     public HttpProbe withExpectedBody(String text) {
-        return new HttpProbe(request, client, healthyStatuses, degradedStatuses, text);
+        return new HttpProbe(request, client, healthyStatuses, degradedStatuses, text, reportsBody);
+    }
+
+    /** Keeps the response body out of the results, for an address whose responses the readers must not see. */
+    public HttpProbe withoutBodyInResults() {
+        return new HttpProbe(request, client, healthyStatuses, degradedStatuses, expectedBody, false);
     }
 
     @Override
@@ -153,17 +160,20 @@ public record HttpProbe(
     }
 
     private ProbeResult evaluate(int statusCode, String body) {
+        String status = "HTTP status " + statusCode;
+        String excerpt = reportsBody && !body.isBlank() ? ": " + body : "";
         if (degradedStatuses.contains(statusCode)) {
-            return ProbeResult.degraded("answer " + statusCode + " " + body);
+            return ProbeResult.degraded(status + excerpt);
         }
         boolean isHealthy = healthyStatuses.isEmpty()
                 ? statusCode >= 200 && statusCode <= 299
                 : healthyStatuses.contains(statusCode);
         if (!isHealthy) {
-            return ProbeResult.failing("answer " + statusCode + " " + body);
+            boolean isRedirect = statusCode / 100 == 3 && client.followRedirects() == Redirect.NEVER;
+            return ProbeResult.failing(status + (isRedirect ? " (redirects are not followed)" : "") + excerpt);
         }
         return body.contains(expectedBody)
-                ? ProbeResult.passing("answer " + statusCode)
-                : ProbeResult.failing("answer " + statusCode + " without \"" + expectedBody + "\": " + body);
+                ? ProbeResult.passing(status)
+                : ProbeResult.failing(status + " without \"" + expectedBody + "\"" + excerpt);
     }
 }

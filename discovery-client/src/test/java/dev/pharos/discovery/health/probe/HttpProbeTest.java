@@ -54,16 +54,27 @@ final class HttpProbeTest {
 
     @Test
     void codes_from_200_to_299_pass() throws Exception {
-        assertThat(respondingWith(200, "{}").check()).isEqualTo(ProbeResult.passing("answer 200"));
+        assertThat(respondingWith(200, "{}").check()).isEqualTo(ProbeResult.passing("HTTP status 200"));
         assertThat(respondingWith(204, "").check().health()).isEqualTo(Health.PASSING);
-        assertThat(respondingWith(302, "").check().health()).isEqualTo(Health.FAILING);
+        assertThat(respondingWith(302, "").check())
+                .isEqualTo(ProbeResult.failing("HTTP status 302 (redirects are not followed)"));
         assertThat(respondingWith(429, "").check().health()).isEqualTo(Health.DEGRADED);
     }
 
     @Test
     void the_beginning_of_an_error_response_is_the_reason() throws Exception {
         HttpProbe probe = respondingWith(503, "{\n  \"database\": \"away\"\n}" + " ".repeat(1000));
-        assertThat(probe.check()).isEqualTo(ProbeResult.failing("answer 503 { \"database\": \"away\" }"));
+        assertThat(probe.check()).isEqualTo(ProbeResult.failing("HTTP status 503: { \"database\": \"away\" }"));
+    }
+
+    @Test
+    void the_body_can_be_kept_out_of_all_results() throws Exception {
+        for (int status : new int[] {200, 429, 503}) {
+            HttpProbe probe = respondingWith(status, "secret").withoutBodyInResults();
+            assertThat(probe.withExpectedBody("UP").check().reason())
+                    .contains("HTTP status " + status)
+                    .doesNotContain("secret");
+        }
     }
 
     @Test
@@ -81,7 +92,7 @@ final class HttpProbeTest {
         HttpProbe probe = respondingWith(200, "{\"status\":\"DOWN\"}");
         assertThat(probe.withExpectedBody("\"DOWN\"").check().health()).isEqualTo(Health.PASSING);
         assertThat(probe.withExpectedBody("\"UP\"").check())
-                .isEqualTo(ProbeResult.failing("answer 200 without \"\"UP\"\": {\"status\":\"DOWN\"}"));
+                .isEqualTo(ProbeResult.failing("HTTP status 200 without \"\"UP\"\": {\"status\":\"DOWN\"}"));
     }
 
     @Test
