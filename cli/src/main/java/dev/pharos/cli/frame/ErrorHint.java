@@ -1,6 +1,8 @@
 package dev.pharos.cli.frame;
 
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.EndpointFailures;
+import dev.pharos.client.model.EndpointFailures.Cause;
 import dev.pharos.runtime.process.ProgramLog;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.wire.error.EtcdError;
@@ -47,7 +49,7 @@ public final class ErrorHint {
             return PREFIX
                     + connectionHint(
                             failure.endpointFailures().isEmpty()
-                                    ? "no member has answered in time"
+                                    ? EndpointFailures.of("no member has answered in time")
                                     : failure.endpointFailures());
         }
         if (failure.is(EtcdError.AUTH_FAILED)) {
@@ -56,11 +58,10 @@ public final class ErrorHint {
         return failure.is(EtcdError.USER_EMPTY) ? PREFIX + "authentication is enabled: add --user NAME" : "";
     }
 
-    private static String connectionHint(String circumstances) {
-        String text = ProgramLog.namingFlags(ByteText.ofUnicode(circumstances));
-        return text.contains("--endpoints") || text.contains("--cert")
-                ? text
-                : text + ". Check --endpoints, or raise --command-timeout.";
+    private static String connectionHint(EndpointFailures failures) {
+        String text = ProgramLog.namingFlags(ByteText.ofUnicode(failures.description()));
+        boolean namesFlag = failures.has(Cause.CONNECTION_REFUSED) || failures.has(Cause.CERTIFICATE);
+        return namesFlag ? text : text + ". Check --endpoints, or raise --command-timeout.";
     }
 
     private static String user(ParsedArguments arguments) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.client.model.EndpointFailures;
+import dev.pharos.client.model.EndpointFailures.Cause;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
 import java.time.Duration;
@@ -33,8 +35,8 @@ final class ErrorHintTest {
         CallFailedException late = CallFailedException.timeout(
                 Outcome.NOT_APPLIED,
                 Duration.ofSeconds(5),
-                "a:1: nobody that this client trusts vouches for its certificate: TlsOptions.caCertificates");
-        assertThat(ErrorHint.of(late, "get", line("", "a"))).contains("a:1: ", "certificate: --cacert", "--endpoints");
+                EndpointFailures.of("a:1: its CA is not trusted: TlsOptions.caCertificates", Cause.CERTIFICATE));
+        assertThat(ErrorHint.of(late, "get", line("", "a"))).isEqualTo("Hint: a:1: its CA is not trusted: --cacert");
     }
 
     @Test

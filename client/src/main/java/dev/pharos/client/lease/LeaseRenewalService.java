@@ -13,6 +13,7 @@ import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.client.model.EndpointFailures;
 import dev.pharos.wire.Internal;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeRequest;
@@ -117,7 +118,8 @@ public final class LeaseRenewalService implements AutoCloseable {
             RenewalRequest renewal = renewalQueue.enqueue(lease, RenewalQueue.NOW, answer);
             Future<?> timeoutTask = scheduler.schedule(scheduler.now() + timeout.toNanos(), () -> {
                 renewalQueue.checkOverdue(renewal, timeout.toNanos() / 2);
-                answer.completeExceptionally(CallFailedException.timeout(Outcome.UNKNOWN, timeout, ""));
+                answer.completeExceptionally(
+                        CallFailedException.timeout(Outcome.UNKNOWN, timeout, EndpointFailures.NONE));
             });
             whenDone(answer, (renewalResult, failure) -> {
                 timeoutTask.cancel(false);

@@ -24,14 +24,18 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
 
     private final Status.Code code;
     private final String text;
-    private final String endpointFailures;
+    private final EndpointFailures endpointFailures;
 
     /** Set only while the exception is being created. */
     private String explanation = "";
 
     /** @param message the message for people, which includes the text and a hint */
     CallFailedException(
-            String message, Status.Code code, String text, String endpointFailures, @Nullable Throwable cause) {
+            String message,
+            Status.Code code,
+            String text,
+            EndpointFailures endpointFailures,
+            @Nullable Throwable cause) {
         super(message, cause);
         this.code = code;
         this.text = text;
@@ -46,7 +50,7 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
     public static CallFailedException of(Status status, Outcome outcome, String explanation) {
         String text = status.getDescription() == null ? "" : status.getDescription();
         String message = ErrorHints.message(status.getCode(), text, explanation);
-        return of(outcome, message, status.withDescription(text), "", status.getCause())
+        return of(outcome, message, status.withDescription(text), EndpointFailures.NONE, status.getCause())
                 .explained(explanation);
     }
 
@@ -61,14 +65,14 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
      * @param timeout the timeout of the call
      * @param endpointFailures what is wrong with each endpoint; may be empty
      */
-    public static CallFailedException timeout(Outcome outcome, Duration timeout, String endpointFailures) {
+    public static CallFailedException timeout(Outcome outcome, Duration timeout, EndpointFailures endpointFailures) {
         return of(
                 outcome,
                 "DEADLINE_EXCEEDED: no answer within " + DurationText.of(timeout)
                         + (endpointFailures.isEmpty() ? "" : ": " + endpointFailures),
                 EtcdError.CONTEXT_DEADLINE_EXCEEDED.toStatus(),
                 endpointFailures,
-                endpointFailures.isEmpty() ? null : new IllegalStateException(endpointFailures));
+                endpointFailures.isEmpty() ? null : new IllegalStateException(endpointFailures.description()));
     }
 
     /** Creates the exception of a call on a closed client. */
@@ -83,7 +87,11 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
     }
 
     private static CallFailedException of(
-            Outcome outcome, String message, Status status, String endpointFailures, @Nullable Throwable cause) {
+            Outcome outcome,
+            String message,
+            Status status,
+            EndpointFailures endpointFailures,
+            @Nullable Throwable cause) {
         String text = String.valueOf(status.getDescription());
         return switch (outcome) {
             case NOT_APPLIED -> new CallFailedException(message, status.getCode(), text, endpointFailures, cause);
@@ -120,8 +128,8 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
         return explanation;
     }
 
-    /** Returns the problem of each endpoint when the call timed out, or an empty string if the problems are unknown. */
-    public String endpointFailures() {
+    /** Returns the problems of the endpoints when the call timed out. The result is empty if they are unknown. */
+    public EndpointFailures endpointFailures() {
         return endpointFailures;
     }
 

@@ -13,7 +13,11 @@ public final class CallOutcomeUnknownException extends CallFailedException {
     private static final long serialVersionUID = 1;
 
     CallOutcomeUnknownException(
-            String message, Status.Code code, String text, String endpointFailures, @Nullable Throwable cause) {
+            String message,
+            Status.Code code,
+            String text,
+            EndpointFailures endpointFailures,
+            @Nullable Throwable cause) {
         super(message, code, text, endpointFailures, cause);
     }
 

@@ -1,11 +1,12 @@
 package dev.pharos.client.model;
 
+import dev.pharos.client.model.EndpointFailures.Cause;
 import dev.pharos.wire.Internal;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -18,33 +19,49 @@ import java.util.regex.Pattern;
 public final class ErrorHints {
     private static final String NOT_GRPC = "this is not a gRPC port: clients use port 2379, not 2380;"
             + " or the member still waits for a quorum, which pharos doctor shows";
+    private static final String USE_HTTPS = "write https:// in front of the endpoint";
+    private static final String OTHER_HOST = "its certificate is for another host name: TlsOptions.serverName";
 
-    /** Connection errors: a part of the message of gRPC, Netty, the JDK or a server, and the hint. */
-    private static final Map<String, String> CONNECTION_HINTS = Map.ofEntries(
-            Map.entry("Connection refused", "nothing listens there: start the server, or correct the port"),
-            Map.entry("not an SSL/TLS record", "the server does not use TLS: write http:// in front of the endpoint"),
-            Map.entry(
+    /**
+     * @param symptom a part of the message of gRPC, Netty, the JDK or a server, which have no codes for these errors
+     */
+    private record ConnectionHint(String symptom, Cause cause, String advice) {}
+
+    private static final List<ConnectionHint> CONNECTION_HINTS = List.of(
+            new ConnectionHint(
+                    "Connection refused",
+                    Cause.CONNECTION_REFUSED,
+                    "nothing listens there: start the server, or correct the port"),
+            new ConnectionHint(
+                    "not an SSL/TLS record",
+                    Cause.WRONG_PROTOCOL,
+                    "the server does not use TLS: write http:// in front of the endpoint"),
+            new ConnectionHint(
                     "Network closed for unknown reason",
-                    "the server closes the connection at once: if it uses TLS,"
-                            + " write https:// in front of the endpoint"),
-            Map.entry(
+                    Cause.WRONG_PROTOCOL,
+                    "the server closes the connection at once: if it uses TLS, " + USE_HTTPS),
+            new ConnectionHint(
                     "Connection reset",
-                    "the server has dropped the connection: if that repeats and it uses TLS,"
-                            + " write https:// in front of the endpoint"),
-            Map.entry(
+                    Cause.WRONG_PROTOCOL,
+                    "the server has dropped the connection: if that repeats and it uses TLS, " + USE_HTTPS),
+            new ConnectionHint(
                     "First received frame was not SETTINGS",
-                    NOT_GRPC + "; if the server uses TLS, write https:// in front of the endpoint"),
-            Map.entry("Failed ALPN negotiation", NOT_GRPC),
-            Map.entry(
+                    Cause.WRONG_PROTOCOL,
+                    NOT_GRPC + "; if the server uses TLS, " + USE_HTTPS),
+            new ConnectionHint("Failed ALPN negotiation", Cause.WRONG_PROTOCOL, NOT_GRPC),
+            new ConnectionHint(
                     "unable to find valid certification path",
+                    Cause.CERTIFICATE,
                     "its certificate is not signed by a CA that this client trusts: TlsOptions.caCertificates"),
-            Map.entry("No subject alternative", "its certificate is for another host name: TlsOptions.serverName"),
-            Map.entry("No name matching", "its certificate is for another host name: TlsOptions.serverName"),
-            Map.entry(
+            new ConnectionHint("No subject alternative", Cause.CERTIFICATE, OTHER_HOST),
+            new ConnectionHint("No name matching", Cause.CERTIFICATE, OTHER_HOST),
+            new ConnectionHint(
                     "Received fatal alert",
+                    Cause.CERTIFICATE,
                     "it may require another client certificate: TlsOptions.certificate; its log has the reason"),
-            Map.entry(
+            new ConnectionHint(
                     EtcdError.NO_LEADER.message(),
+                    Cause.NO_LEADER,
                     "the cluster has no quorum: too few members run and reach each other"));
 
     private static final String UNKNOWN_HOST = "unknown host - check the name and the DNS server";
@@ -79,14 +96,14 @@ public final class ErrorHints {
     }
 
     /** Describes why an endpoint can't be reached or doesn't serve. */
-    public static String describeConnectionFailure(Status failure) {
+    public static EndpointFailures describeConnectionFailure(Status failure) {
         Throwable cause = failure.getCause();
         String text = cause == null ? String.valueOf(failure.getDescription()) : rootMessage(cause);
-        return CONNECTION_HINTS.entrySet().stream()
-                .filter(hint -> text.contains(hint.getKey()))
+        return CONNECTION_HINTS.stream()
+                .filter(hint -> text.contains(hint.symptom))
                 .findFirst()
-                .map(hint -> text + " - " + hint.getValue())
-                .orElse(text);
+                .map(hint -> EndpointFailures.of(text + " - " + hint.advice, hint.cause))
+                .orElse(EndpointFailures.of(text));
     }
 
     private static String rootMessage(Throwable failure) {

@@ -6,6 +6,7 @@ import dev.pharos.client.internal.channel.RequestStream;
 import dev.pharos.client.internal.channel.StreamListener;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.client.model.EndpointFailures;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Optional;
@@ -42,7 +43,7 @@ public final class ResponseStream<A> implements AutoCloseable {
     public Optional<A> next(Duration timeout) throws InterruptedException {
         Signal<A> signal = signals.poll(TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
         if (signal == null) {
-            throw CallFailedException.timeout(Outcome.NOT_APPLIED, timeout, "");
+            throw CallFailedException.timeout(Outcome.NOT_APPLIED, timeout, EndpointFailures.NONE);
         }
         if (signal.message().isPresent()) {
             stream.request(1);

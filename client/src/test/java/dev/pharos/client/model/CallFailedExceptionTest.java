@@ -19,7 +19,7 @@ final class CallFailedExceptionTest {
     void temporary_failures_are_transient() {
         assertThat(isTransient(EtcdError.NO_LEADER.toStatus())).isTrue();
         assertThat(isTransient(EtcdError.TOO_MANY_REQUESTS.toStatus())).isTrue();
-        assertThat(CallFailedException.timeout(Outcome.UNKNOWN, Duration.ofSeconds(5), "")
+        assertThat(CallFailedException.timeout(Outcome.UNKNOWN, Duration.ofSeconds(5), EndpointFailures.NONE)
                         .isTransient())
                 .isTrue();
     }
@@ -36,15 +36,15 @@ final class CallFailedExceptionTest {
     @Test
     void a_connection_failure_without_a_message_is_described() {
         assertThat(ErrorHints.describeConnectionFailure(Status.UNAVAILABLE.withCause(new ClosedChannelException())))
-                .isEqualTo("the connection was closed before the server answered");
+                .hasToString("the connection was closed before the server answered");
         assertThat(ErrorHints.describeConnectionFailure(Status.UNAVAILABLE.withCause(new EOFException())))
-                .isEqualTo("java.io.EOFException");
+                .hasToString("java.io.EOFException");
     }
 
     @Test
     void a_rethrown_exception_keeps_its_type_and_message() {
         CallFailedException failure =
-                CallFailedException.timeout(Outcome.UNKNOWN, Duration.ofSeconds(5), "a:1 is away");
+                CallFailedException.timeout(Outcome.UNKNOWN, Duration.ofSeconds(5), EndpointFailures.of("a:1 is down"));
         assertThat(failure.rethrown())
                 .isInstanceOf(CallOutcomeUnknownException.class)
                 .hasMessage(failure.getMessage())

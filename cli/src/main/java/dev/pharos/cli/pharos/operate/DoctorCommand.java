@@ -16,11 +16,11 @@ import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.client.TlsOptions;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.client.model.EndpointFailures.Cause;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.runtime.process.BuildInfo;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ProgressLine;
-import dev.pharos.wire.error.EtcdError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -129,7 +129,7 @@ public final class DoctorCommand implements Command {
             }
         } catch (CallFailedException failure) {
             String reasons = ErrorHint.of(failure).replaceFirst("^Hint: ", "");
-            if (!failure.isTransient() || reasons.contains("--cacert") || reasons.contains("--cert")) {
+            if (!failure.isTransient() || failure.endpointFailures().has(Cause.CERTIFICATE)) {
                 throw failure;
             }
             List<String> waiting = context.client().endpoints().stream()
@@ -139,7 +139,7 @@ public final class DoctorCommand implements Command {
                 waiting.forEach(member -> diagnosis.add("member-waiting", true, member, "", START_OTHERS));
                 return;
             }
-            boolean lacksLeader = reasons.contains(EtcdError.NO_LEADER.message());
+            boolean lacksLeader = failure.endpointFailures().has(Cause.NO_LEADER);
             diagnosis.add(
                     lacksLeader ? "no-leader" : "no-answer",
                     true,
@@ -152,7 +152,7 @@ public final class DoctorCommand implements Command {
         }
     }
 
-    /** A member that has started without a quorum answers only HTTP, with the reason. */
+    /** A member that has started without a quorum answers only HTTP, with the reason and a Retry-After header. */
     private static Optional<String> askWhyWaiting(Endpoint endpoint, ServicesContext context) {
         if (endpoint.path().isPresent()) {
             return Optional.empty();
@@ -170,9 +170,11 @@ public final class DoctorCommand implements Command {
             }
             http.setConnectTimeout(PROBE_MILLIS);
             http.setReadTimeout(PROBE_MILLIS);
-            try (InputStream body = http.getResponseCode() == 503 ? http.getErrorStream() : null) {
-                return Optional.of(body == null ? "" : new String(body.readNBytes(1000), UTF_8).strip())
-                        .filter(text -> text.contains("is running, and waits"));
+            if (http.getResponseCode() != 503 || http.getHeaderField("Retry-After") == null) {
+                return Optional.empty();
+            }
+            try (InputStream body = http.getErrorStream()) {
+                return Optional.of(body == null ? "" : new String(body.readNBytes(1000), UTF_8).strip());
             }
         } catch (IOException silent) {
             return Optional.empty();

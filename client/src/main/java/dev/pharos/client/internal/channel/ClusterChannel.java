@@ -13,6 +13,7 @@ import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.client.model.EndpointFailures;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.CompletionCause;
@@ -404,16 +405,17 @@ public final class ClusterChannel implements AutoCloseable {
     }
 
     /** Describes what is wrong with each endpoint, for error messages. */
-    public CompletableFuture<String> describeEndpointFailures() {
-        List<CompletableFuture<String>> failures = activeEndpoint.members().stream()
-                .map(member -> member.describeFailure().thenApply(text -> member.endpoint() + ": " + text))
+    public CompletableFuture<EndpointFailures> describeEndpointFailures() {
+        List<CompletableFuture<EndpointFailures>> failures = activeEndpoint.members().stream()
+                .map(member -> member.describeFailure()
+                        .thenApply(failure -> failure.withDescription(member.endpoint() + ": " + failure)))
                 .toList();
-        String tlsFailure = connectionFactory.tlsReloadFailure();
+        EndpointFailures tlsFailure = EndpointFailures.of(connectionFactory.tlsReloadFailure());
         return CompletableFuture.allOf(failures.toArray(new CompletableFuture<?>[0]))
-                .thenApply(
-                        done -> failures.stream().map(CompletableFuture::join).collect(Collectors.joining("; "))
-                                + (tlsFailure.isEmpty() ? "" : "; " + tlsFailure)
-                                + IncompatibleLibraryError.mixedVersionsHint());
+                .thenApply(done -> EndpointFailures.combine(
+                        Stream.concat(failures.stream().map(CompletableFuture::join), Stream.of(tlsFailure))
+                                .toList()))
+                .thenApply(all -> all.withDescription(all + IncompatibleLibraryError.mixedVersionsHint()));
     }
 
     /** Describes a request and its user, for error messages. */

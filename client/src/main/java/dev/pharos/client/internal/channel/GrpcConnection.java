@@ -5,6 +5,8 @@ import com.google.protobuf.ByteString;
 import dev.pharos.client.internal.channel.ClusterChannel.AuthToken;
 import dev.pharos.client.internal.failover.MemberConnection;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.client.model.EndpointFailures;
+import dev.pharos.client.model.EndpointFailures.Cause;
 import dev.pharos.client.model.ErrorHints;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
@@ -31,7 +33,7 @@ final class GrpcConnection implements MemberConnection {
 
     private static final long DIAGNOSIS_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long LONG_AGO_NANOS = TimeUnit.HOURS.toNanos(1);
-    private static final String NO_ANSWER = "no answer";
+    private static final EndpointFailures NO_ANSWER = EndpointFailures.of("no answer", Cause.NO_RESPONSE);
     private static final RangeRequest HEALTH_READ = RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("health"))
             .setCountOnly(true)
@@ -69,7 +71,7 @@ final class GrpcConnection implements MemberConnection {
 
     private volatile long termSeenAt;
 
-    private volatile String lastFailure = NO_ANSWER;
+    private volatile EndpointFailures lastFailure = NO_ANSWER;
 
     @GuardedBy("this")
     private @Nullable Multiplexer multiplexer;
@@ -189,7 +191,7 @@ final class GrpcConnection implements MemberConnection {
         if (!serves) {
             recordFailure(status);
         } else {
-            lastFailure = "passed its last health check";
+            lastFailure = EndpointFailures.of("passed its last health check");
         }
         return serves;
     }
@@ -242,7 +244,7 @@ final class GrpcConnection implements MemberConnection {
     }
 
     /** Describes why the endpoint doesn't serve. While the channel backs off, only a new call can tell the reason. */
-    CompletableFuture<String> describeFailure() {
+    CompletableFuture<EndpointFailures> describeFailure() {
         if (channel.getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
             return CompletableFuture.completedFuture(lastFailure);
         }

@@ -10,6 +10,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.EndpointFailures.Cause;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.formats.internal.config.ConfigEntry;
 import dev.pharos.formats.internal.config.ConfigFolder;
@@ -263,7 +264,7 @@ public final class ConfigFollower implements AutoCloseable {
                 // A cold JVM with little processor time can't be told from a silent server.
                 boolean isUnanswered = failure.isTimeout()
                         && (failure.endpointFailures().isEmpty()
-                                || failure.endpointFailures().contains("no answer"));
+                                || failure.endpointFailures().has(Cause.NO_RESPONSE));
                 if (!isUnanswered || System.nanoTime() - deadline > 0) {
                     throw failure;
                 }

@@ -62,9 +62,7 @@ public final class MemberPublisher {
         return true;
     }
 
-    /**
-     * Says in one sentence why this member does not serve yet. {@code pharos doctor} relies on "is running, and waits".
-     */
+    /** Describes in one sentence why this member does not serve yet. */
     public String describeWait(PeerReachability peers) {
         List<String> missing = member.applied().cluster().state().sorted().stream()
                 .filter(other ->

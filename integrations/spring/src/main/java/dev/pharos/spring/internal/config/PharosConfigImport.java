@@ -211,7 +211,9 @@ final class PharosConfigImport extends ConfigDataResource {
                         "Correct the value of the key, or go back with \"pharos config rollback\".",
                         malformed);
             } catch (CallFailedException failure) {
-                String cause = failure.endpointFailures().isEmpty() ? failure.getMessage() : failure.endpointFailures();
+                String cause = failure.endpointFailures().isEmpty()
+                        ? failure.getMessage()
+                        : failure.endpointFailures().description();
                 String problem = "Cannot read the configuration " + resource + ": " + cause;
                 if (!resource.optional) {
                     throw new PharosStartupException(
