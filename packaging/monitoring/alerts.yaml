@@ -32,7 +32,7 @@ groups:
         expr: |
           up == 0 and on (job, instance) (
             last_over_time(pharos_build_info[7d])
-            or on (job, instance) last_over_time(pharos_agent_refusals[7d])
+            or on (job, instance) last_over_time(pharos_agent_rejections[7d])
             or on (job, instance) last_over_time(haproxy_template_well[7d]))
         for: 3m
         labels: {severity: critical}
@@ -221,13 +221,13 @@ groups:
             Delete keys and compact, or raise PHAROS_HEAP. For who has them, run: pharos top --once --sort keys
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosmemorynearlyfull
       - alert: PharosCallsRefused
-        expr: sum by (job) (rate(pharos_refusals_total[1m])) > 0
+        expr: sum by (job) (rate(pharos_rejections_total[1m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: >-
             Calls are refused because of a quota, or for lack of space.
-            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='refused_1m'}))" $labels.job | query }}Most of the calls come from {{ . | first | label "tenant" }}.{{ end }}
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='rejected_1m'}))" $labels.job | query }}Most of the calls come from {{ . | first | label "tenant" }}.{{ end }}
           description: "Mend the client, or give it more. Run: pharos top --once --sort refused"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscallsrefused
       - alert: PharosLeasesLeak
@@ -292,7 +292,7 @@ groups:
           description: "Calls may go to instances that are gone. For the reason, run: pharos sites list"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoslinkstale
       - alert: PharosAgentUnhealthy
-        expr: pharos_agent_registry_age_seconds > 30 or max_over_time(pharos_agent_refusals[1m]) > 0
+        expr: pharos_agent_registry_age_seconds > 30 or max_over_time(pharos_agent_rejections[1m]) > 0
         for: 3m
         labels: {severity: critical}
         annotations:

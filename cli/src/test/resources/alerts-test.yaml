@@ -114,12 +114,12 @@ tests:
       - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosMemoryNearlyFull"}', value: 1}]}
   - interval: 30s
     input_series:
-      - {series: 'pharos_refusals_total{job="p",instance="a"}', values: 0x3 5x6 6+1x20}
+      - {series: 'pharos_rejections_total{job="p",instance="a"}', values: 0x3 5x6 6+1x20}
       - {series: 'pharos_build_info{job="p",instance="a"}', values: 1x31}
-      - {series: 'pharos_top_tenants{job="p",instance="a",measure="refused_1m",tenant="user shop"}', values: 3x31}
-      - {series: 'pharos_top_tenants{job="p",instance="a",measure="refused_1m",tenant="user jobs"}', values: 2x31}
-      - {series: 'pharos_top_tenants{job="p",instance="b",measure="refused_1m",tenant="user jobs"}', values: 2x31}
-      - {series: 'pharos_top_tenants{job="q",instance="c",measure="refused_1m",tenant="user other"}', values: 9x31}
+      - {series: 'pharos_top_tenants{job="p",instance="a",measure="rejected_1m",tenant="user shop"}', values: 3x31}
+      - {series: 'pharos_top_tenants{job="p",instance="a",measure="rejected_1m",tenant="user jobs"}', values: 2x31}
+      - {series: 'pharos_top_tenants{job="p",instance="b",measure="rejected_1m",tenant="user jobs"}', values: 2x31}
+      - {series: 'pharos_top_tenants{job="q",instance="c",measure="rejected_1m",tenant="user other"}', values: 9x31}
     alert_rule_test:
       - eval_time: 15m
         alertname: PharosCallsRefused
@@ -168,7 +168,7 @@ tests:
       - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosLinkStale"}', value: 1}]}
   - interval: 30s
     input_series:
-      - {series: 'pharos_agent_refusals{job="p",instance="a"}', values: 0x4 1 0x4 1x20}
+      - {series: 'pharos_agent_rejections{job="p",instance="a"}', values: 0x4 1 0x4 1x20}
       - {series: 'pharos_agent_registry_age_seconds{job="p",instance="a"}', values: 1x31}
     promql_expr_test:
       - {expr: *fired, eval_time: 4m30s, exp_samples: []}

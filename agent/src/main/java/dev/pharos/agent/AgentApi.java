@@ -8,13 +8,13 @@ import dev.pharos.agent.dns.DnsResponder;
 import dev.pharos.agent.dns.DnsZone;
 import dev.pharos.agent.dns.SiteIndexes;
 import dev.pharos.agent.etcd.EtcdProxy;
-import dev.pharos.agent.registration.ServiceDefinitionFolder;
+import dev.pharos.agent.registration.ServiceDefinitionDirectory;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.runtime.http.HttpService;
 import dev.pharos.runtime.http.HttpService.Reply;
 import dev.pharos.runtime.http.HttpService.Request;
-import dev.pharos.runtime.process.ProgramMetrics;
+import dev.pharos.runtime.process.ToolMetrics;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -59,19 +59,19 @@ final class AgentApi implements AutoCloseable {
      * @param sites the services of this agent's own site, and its links
      */
     record Sources(
-            ServiceDefinitionFolder files,
-            Supplier<List<ServiceDefinitionFolder.Status>> registered,
+            ServiceDefinitionDirectory files,
+            Supplier<List<ServiceDefinitionDirectory.Status>> registered,
             SiteIndexes sites,
-            ProgramMetrics metrics,
+            ToolMetrics metrics,
             Optional<EtcdProxy> proxy) {
 
         /** Declares the metrics of the agent's state. Call it once. */
         void addMetrics() {
             metrics.add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds);
             metrics.add(
-                    "refusals",
+                    "rejections",
                     "Registrations and reads that the cluster refuses.",
-                    () -> refusals().size());
+                    () -> rejections().size());
             metrics.add(
                     "definitions_with_problems",
                     "Service definitions that are invalid, or can't be registered.",
@@ -79,17 +79,17 @@ final class AgentApi implements AutoCloseable {
         }
 
         /** Returns what the cluster refuses the agent's own user. No other user may make the agent look unhealthy. */
-        private List<String> refusals() {
-            List<String> refusals = new ArrayList<>();
+        private List<String> rejections() {
+            List<String> rejections = new ArrayList<>();
             sites.local()
                     .followed()
-                    .refusal()
-                    .ifPresent(reason -> refusals.add("the registry refuses the agent: " + reason));
+                    .rejection()
+                    .ifPresent(reason -> rejections.add("the registry refuses the agent: " + reason));
             files.statuses().stream()
-                    .filter(status -> status.state().equals("refused"))
-                    .forEach(status -> refusals.add(status.label() + ": " + status.problem()));
-            proxy.ifPresent(proxy -> refusals.addAll(proxy.refusals()));
-            return refusals;
+                    .filter(status -> status.state().equals("rejected"))
+                    .forEach(status -> rejections.add(status.label() + ": " + status.problem()));
+            proxy.ifPresent(proxy -> rejections.addAll(proxy.rejections()));
+            return rejections;
         }
 
         private double registryAgeSeconds() {
@@ -139,7 +139,7 @@ final class AgentApi implements AutoCloseable {
         return Reply.json(200, gson.toJson(services));
     }
 
-    private static JsonObject toJson(ServiceDefinitionFolder.Status status, String source) {
+    private static JsonObject toJson(ServiceDefinitionDirectory.Status status, String source) {
         JsonObject json = new JsonObject();
         json.addProperty("definition", status.label());
         json.addProperty("source", source);
@@ -155,10 +155,10 @@ final class AgentApi implements AutoCloseable {
     }
 
     private Reply health() {
-        List<String> refusals = sources.refusals();
-        if (!refusals.isEmpty()) {
-            String others = refusals.size() > 1 ? " (and " + (refusals.size() - 1) + " more)" : "";
-            return Reply.text(503, refusals.get(0) + others);
+        List<String> rejections = sources.rejections();
+        if (!rejections.isEmpty()) {
+            String others = rejections.size() > 1 ? " (and " + (rejections.size() - 1) + " more)" : "";
+            return Reply.text(503, rejections.get(0) + others);
         }
         Duration age = sources.sites().local().age();
         if (age.equals(DnsZone.NEVER_FILLED)) {

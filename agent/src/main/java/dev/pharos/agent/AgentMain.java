@@ -3,8 +3,8 @@ package dev.pharos.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.runtime.process.BuildInfo;
-import dev.pharos.runtime.process.ProgramLog;
 import dev.pharos.runtime.process.Systemd;
+import dev.pharos.runtime.process.ToolLogging;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -62,7 +62,7 @@ public final class AgentMain {
     /** gRPC would only add a stack trace to what the client reports anyway. */
     private static void configureLog() {
         GRPC_LOG.setLevel(Level.SEVERE);
-        ProgramLog.install(text ->
+        ToolLogging.install(text ->
                 text.replace("the client's credentials", "--user and --password-file, or the token of a registration"));
     }
 

@@ -19,7 +19,7 @@ import dev.pharos.agent.etcd.ProxyTls;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.agent.registration.FailingInstances;
 import dev.pharos.agent.registration.ServiceDefinition;
-import dev.pharos.agent.registration.ServiceDefinitionFolder;
+import dev.pharos.agent.registration.ServiceDefinitionDirectory;
 import dev.pharos.agent.sites.ImportLink;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.Endpoint;
@@ -29,7 +29,7 @@ import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.runtime.http.HttpService;
-import dev.pharos.runtime.process.ProgramMetrics;
+import dev.pharos.runtime.process.ToolMetrics;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -67,7 +67,7 @@ final class NodeAgent {
     private final ExecutorService background =
             Executors.newFixedThreadPool(DEREGISTERING_THREADS, new DefaultThreadFactory("deregister", true));
 
-    private final ProgramMetrics metrics = new ProgramMetrics("pharos_agent_");
+    private final ToolMetrics metrics = new ToolMetrics("pharos_agent_");
     private final FailingInstances failing = new FailingInstances();
     private final AgentLifecycle parts = new AgentLifecycle();
 
@@ -115,8 +115,8 @@ final class NodeAgent {
                 : discovery.advertisedAddress().host();
 
         own(background::shutdownNow);
-        ServiceDefinitionFolder files =
-                own(new ServiceDefinitionFolder(options.servicesDir, defaults(host), discovery, failing, background));
+        ServiceDefinitionDirectory files = own(
+                new ServiceDefinitionDirectory(options.servicesDir, defaults(host), discovery, failing, background));
         Optional<LocalServices> registered = options.compatibility.isOn()
                 ? openCompatibilityApis(urls, sites, client, host, discovery)
                 : Optional.empty();
@@ -258,7 +258,7 @@ final class NodeAgent {
                 "link_active",
                 "Whether this agent is the one that runs the link.",
                 () -> links.stream()
-                        .map(link -> new ProgramMetrics.Sample(
+                        .map(link -> new ToolMetrics.Sample(
                                 Map.of(
                                         "site", link.options().site().site(),
                                         "prefix", link.options().prefix()),

@@ -253,7 +253,7 @@ final class ConsulTest {
             GET    | health/service/a?wait=5                         | | 400 | unit
             GET    | health/service/a?dc=moon                        | | 500 | No path to datacenter
             """)
-    void what_is_not_understood_is_refused_with_advice(
+    void what_is_not_understood_is_rejected_with_advice(
             String method, String path, String body, int status, String advice) {
         Answer answer = CONSUL.send(method, path, body == null ? "" : body);
         assertThat(answer.status()).as(answer.body()).isEqualTo(status);

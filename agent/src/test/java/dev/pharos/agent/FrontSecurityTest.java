@@ -181,7 +181,7 @@ final class FrontSecurityTest {
     }
 
     @Test
-    void web_pages_and_large_bodies_are_refused() {
+    void web_pages_and_large_bodies_are_rejected() {
         assertThat(CONSUL.with("Origin", "https://evil.example")
                         .get("status/leader")
                         .status())

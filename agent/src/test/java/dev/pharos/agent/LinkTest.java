@@ -120,7 +120,7 @@ final class LinkTest {
     }
 
     @Test
-    void a_write_to_a_copy_is_refused_with_the_name_of_its_home() throws IOException {
+    void a_write_to_a_copy_is_rejected_with_the_name_of_its_home() throws IOException {
         b.put("sites/a/before", "any key may have such a name while there is no link");
         link();
         b.awaitState("a", CONFIG, State.CURRENT);
@@ -243,7 +243,7 @@ final class LinkTest {
 
     @Test
     @Tag("long")
-    void another_source_with_the_same_id_is_refused() throws Exception {
+    void another_source_with_the_same_id_is_rejected() throws Exception {
         a.backUp();
         a.put("config/colour", "red");
         link();
@@ -341,7 +341,7 @@ final class LinkTest {
 
     @Test
     @Tag("long")
-    void wrong_sources_are_refused_and_the_agent_with_the_right_one_takes_over() throws Exception {
+    void wrong_sources_are_rejected_and_the_agent_with_the_right_one_takes_over() throws Exception {
         try (TestSite other = TestSite.embedded(folder, "other")) {
             other.put("config/colour", "wrong");
             a.put("config/colour", "red");

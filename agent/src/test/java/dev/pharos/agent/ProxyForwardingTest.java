@@ -346,7 +346,7 @@ final class ProxyForwardingTest {
 
     @Test
     void a_watch_that_the_cluster_cancels_gets_the_reason() throws Exception {
-        WatchResponse refusal = WatchResponse.newBuilder()
+        WatchResponse rejection = WatchResponse.newBuilder()
                 .setCreated(true)
                 .setCanceled(true)
                 .setWatchId(-1)
@@ -358,7 +358,7 @@ final class ProxyForwardingTest {
                         TxnResponse.newBuilder()
                                 .setHeader(ResponseHeader.newBuilder().setRevision(5))
                                 .build()))
-                .addService(answering(WatchGrpc.getWatchMethod(), refusal))
+                .addService(answering(WatchGrpc.getWatchMethod(), rejection))
                 .build()
                 .start();
         try (TestProxy proxy = TestProxy.start("127.0.0.1:" + member.getPort(), "--follow=a");

@@ -138,7 +138,7 @@ final class ProxySecurityTest {
     }
 
     @Test
-    void a_refused_renewal_ends_only_the_stream_that_asked_for_it() throws Exception {
+    void a_rejected_renewal_ends_only_the_stream_that_asked_for_it() throws Exception {
         try (LocalCluster cluster = startCluster();
                 RawClient direct = RawClient.connect(cluster.endpoint());
                 TestProxy proxy = startWithUsers(cluster, direct);
@@ -356,7 +356,7 @@ final class ProxySecurityTest {
     }
 
     @Test
-    void an_agent_says_that_its_user_is_refused_and_recovers_when_that_is_corrected() throws Exception {
+    void an_agent_says_that_its_user_is_rejected_and_recovers_when_that_is_corrected() throws Exception {
         TestAgent agent = TestAgent.in(folder);
         Path password = Files.writeString(folder.resolve("password"), "secret");
         try (LocalCluster cluster = startCluster();

@@ -100,7 +100,7 @@ class RegistrationTest {
     @Test
     void an_invalid_file_is_listed_with_its_mistake() throws Exception {
         TestAgent agent = TestAgent.in(folder);
-        Map<String, String> refusals = Map.of(
+        Map<String, String> rejections = Map.of(
                 "{}",
                 "has no port",
                 "port: http",
@@ -119,11 +119,11 @@ class RegistrationTest {
                 "neither YAML nor JSON");
         AgentLifecycle running = agent.start(cluster.endpoint());
         try (running) {
-            for (Map.Entry<String, String> refusal : refusals.entrySet()) {
-                agent.define(refusal.getKey().hashCode() + ".yaml", refusal.getKey());
+            for (Map.Entry<String, String> rejection : rejections.entrySet()) {
+                agent.define(rejection.getKey().hashCode() + ".yaml", rejection.getKey());
             }
             TestAgent.await(() ->
-                    assertThat(agent.call("GET", "/v1/services", "").body()).contains(refusals.values()));
+                    assertThat(agent.call("GET", "/v1/services", "").body()).contains(rejections.values()));
         }
     }
 
@@ -162,7 +162,7 @@ class RegistrationTest {
     }
 
     @Test
-    void a_refusal_shows_everywhere_and_the_own_check_still_counts() throws Exception {
+    void a_rejection_shows_everywhere_and_the_own_check_still_counts() throws Exception {
         TestAgent agent = TestAgent.in(folder);
         ServerSocket program = program();
         try (program;
@@ -186,7 +186,7 @@ class RegistrationTest {
                 TestAgent.await(() ->
                         assertThat(agent.call("GET", "/health", "").body()).contains("orders", "space exceeded"));
                 assertThat(agent.call("GET", "/v1/services", "").body()).contains("\"refused\"", "space exceeded");
-                assertThat(agent.call("GET", "/metrics", "").body()).contains("\npharos_agent_refusals 1");
+                assertThat(agent.call("GET", "/metrics", "").body()).contains("\npharos_agent_rejections 1");
 
                 Futures.await(direct.rpc()
                         .maintenance()

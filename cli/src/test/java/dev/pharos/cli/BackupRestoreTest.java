@@ -95,7 +95,7 @@ final class BackupRestoreTest {
         return LocalCluster.start(folder.resolve("restored" + restores));
     }
 
-    private String refuse(String flags) throws InterruptedException {
+    private String reject(String flags) throws InterruptedException {
         ProgramResult result = tryRestore(flags);
         assertThat(result.status()).as(result.out()).isEqualTo(1);
         assertThat(folder.resolve("restored" + restores)).doesNotExist();
@@ -153,7 +153,7 @@ final class BackupRestoreTest {
             }
         }
         assertThat(cluster.succeed("backup verify --from " + backup)).contains("The cluster had the same");
-        assertThat(refuse("--to " + (revisions.get(59) + 2)))
+        assertThat(reject("--to " + (revisions.get(59) + 2)))
                 .contains("doesn't go that far", "use --to " + (revisions.get(59) + 1));
     }
 
@@ -297,29 +297,29 @@ final class BackupRestoreTest {
         byte[] original = Files.readAllBytes(middle);
 
         damage(middle);
-        assertThat(refuse("")).contains(middle.getFileName().toString(), "damaged", "use --to " + sound);
+        assertThat(reject("")).contains(middle.getFileName().toString(), "damaged", "use --to " + sound);
         Files.copy(last, middle, StandardCopyOption.REPLACE_EXISTING);
-        assertThat(refuse("")).contains("from another backup", "use --to " + sound);
+        assertThat(reject("")).contains("from another backup", "use --to " + sound);
         Files.delete(middle);
-        assertThat(refuse("")).contains("are missing", "use --to " + sound);
+        assertThat(reject("")).contains("are missing", "use --to " + sound);
         assertThat(tryRestore("--to " + sound).status()).isZero();
         assertThat(list().get(0).getAsJsonObject().get("lastRevision").getAsLong())
                 .isEqualTo(sound);
 
         Files.write(middle, original);
         Files.delete(last);
-        assertThat(refuse(""))
+        assertThat(reject(""))
                 .contains(last.getFileName() + ", or the snapshot before it, is missing", "use --to " + (sound + 1));
         Files.delete(backup.resolve("latest"));
-        assertThat(refuse("")).contains("latest is missing", "use --to " + (sound + 1));
+        assertThat(reject("")).contains("latest is missing", "use --to " + (sound + 1));
         damage(files("snapshots").get(0));
-        assertThat(refuse("--to " + sound)).contains("No snapshot before it can be read");
+        assertThat(reject("--to " + sound)).contains("No snapshot before it can be read");
         backUp("--snapshot-now");
         assertThat(cluster.succeed("backup verify --from " + backup)).contains("revision " + (sound + 2));
     }
 
     @Test
-    void a_backup_with_a_gap_starts_again_and_one_with_a_foreign_snapshot_is_refused() throws Exception {
+    void a_backup_with_a_gap_starts_again_and_one_with_a_foreign_snapshot_is_rejected() throws Exception {
         for (int number = 0; number < 3; number++) {
             put("a", "1");
             backUp("");
@@ -333,7 +333,7 @@ final class BackupRestoreTest {
         backUp("");
         DurableDirectories.copyFiles(backup.resolve("snapshots"), own.resolve("snapshots"));
         backup = own;
-        assertThat(refuse("")).contains("snapshots of several backups");
+        assertThat(reject("")).contains("snapshots of several backups");
     }
 
     @Test
@@ -373,11 +373,11 @@ final class BackupRestoreTest {
         backUp(key);
         assertThat(cluster.succeed("backup verify --from " + backup + " " + key))
                 .contains("1 keys");
-        assertThat(refuse("")).contains("is encrypted; give its key");
-        assertThat(refuse(other)).contains("another key");
+        assertThat(reject("")).contains("is encrypted; give its key");
+        assertThat(reject(other)).contains("another key");
         assertThat(cluster.run("backup --once --to " + backup).err()).contains("cannot continue");
         damage(files("changes").get(files("changes").size() - 1));
-        assertThat(refuse(key)).contains("damaged");
+        assertThat(reject(key)).contains("damaged");
     }
 
     @Test
@@ -388,7 +388,7 @@ final class BackupRestoreTest {
         client.kv().compact(put("a", "3"));
         backUp("");
         assertThat(cluster.succeed("backup list --from " + backup).lines()).hasSize(3);
-        assertThat(refuse("--to " + skipped)).contains("has a gap at that moment", "use --to " + first);
+        assertThat(reject("--to " + skipped)).contains("has a gap at that moment", "use --to " + first);
         assertThat(cluster.succeed("backup verify --from " + backup)).contains("revision " + (skipped + 1));
 
         Path oldest = files("snapshots").get(0);
@@ -397,7 +397,7 @@ final class BackupRestoreTest {
             backUp("--snapshot-interval 1s --retention 1s");
             return !Files.exists(oldest) && files("snapshots").size() > 1;
         });
-        assertThat(refuse("--to " + first)).containsPattern("it begins with revision|only the revisions from");
+        assertThat(reject("--to " + first)).containsPattern("it begins with revision|only the revisions from");
         damage(files("snapshots").get(files("snapshots").size() - 1));
         assertThat(cluster.run("backup verify --from " + backup)).satisfies(result -> {
             assertThat(result.err()).contains("this moment doesn't need it");

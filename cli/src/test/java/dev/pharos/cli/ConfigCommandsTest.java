@@ -6,7 +6,7 @@ import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.ConfigMarker;
 import dev.pharos.formats.internal.config.ConfigReport;
 import dev.pharos.formats.internal.config.ConfigState;
@@ -145,7 +145,7 @@ final class ConfigCommandsTest {
         assertThat(folder.resolve("pulled/orders/days")).hasContent("by hand");
     }
 
-    private void assertRefused(String command, String... reasons) throws InterruptedException {
+    private void assertRejected(String command, String... reasons) throws InterruptedException {
         ProgramResult result = cluster.run(command);
         assertThat(result.err()).contains(reasons);
         assertThat(result.status()).isEqualTo(1);
@@ -159,12 +159,12 @@ final class ConfigCommandsTest {
         push("");
         client.kv().put("config/pay/limit", "5");
 
-        assertRefused("config rollback --yes", "direct write to config/pay/limit", "pharos config rollback 2");
-        assertRefused("config rollback 1 --yes", "pharos config rollback --to 1");
+        assertRejected("config rollback --yes", "direct write to config/pay/limit", "pharos config rollback 2");
+        assertRejected("config rollback 1 --yes", "pharos config rollback --to 1");
         assertThat(stored()).containsEntry("config/orders.yml", "days: 300");
         for (int run = 0; run < 2; run++) {
             cluster.succeed("config rollback 2 --yes -m sorry");
-            assertRefused("config rollback --yes", "not a push, but version 4 (Roll back version 2: sorry)");
+            assertRejected("config rollback --yes", "not a push, but version 4 (Roll back version 2: sorry)");
             assertThat(stored()).isEqualTo(Map.of("config/orders.yml", "days: 3", "config/pay/limit", "5"));
         }
     }
@@ -176,12 +176,12 @@ final class ConfigCommandsTest {
             push("");
         }
 
-        assertRefused("config rollback --application orders --yes", "rollback 3 --application application or");
+        assertRejected("config rollback --application orders --yes", "rollback 3 --application application or");
         cluster.succeed("config rollback 3 --application application --yes");
         write("orders.yml", "days: 2");
         push("");
         client.kv().put("config/application/days", "3");
-        assertRefused("config rollback --application orders --yes", "direct write to config/application/days");
+        assertRejected("config rollback --application orders --yes", "direct write to config/application/days");
     }
 
     @Test
@@ -196,9 +196,9 @@ final class ConfigCommandsTest {
         push("");
         client.kv().put("config/pay/limit", "5");
 
-        assertRefused("config rollback 2 --yes", "config/pay.yml changed again after version 2");
-        assertRefused("config rollback --application ordres --yes", "no push for ordres");
-        assertRefused("config rollback --to 1 --application ordres --yes", "no file of ordres");
+        assertRejected("config rollback 2 --yes", "config/pay.yml changed again after version 2");
+        assertRejected("config rollback --application ordres --yes", "no push for ordres");
+        assertRejected("config rollback --to 1 --application ordres --yes", "no file of ordres");
         cluster.succeed("config rollback --application orders --yes");
         assertThat(stored())
                 .isEqualTo(Map.of(
@@ -268,7 +268,7 @@ final class ConfigCommandsTest {
                 Bytes.fromUtf8("days: 1" + filler),
                 "config/stock.yml",
                 Bytes.fromUtf8("days: 2" + filler)));
-        ConfigState.Plan plan = new ConfigState(ConfigFolder.DEFAULT, Long.MAX_VALUE - 1, Map.of(), Map.of(), Set.of())
+        ConfigState.Plan plan = new ConfigState(ConfigKeys.DEFAULT, Long.MAX_VALUE - 1, Map.of(), Map.of(), Set.of())
                 .plan(target, new ConfigVersion.Origin("", "", Instant.EPOCH, "0123456789abcdef"));
         for (TxnRequest step : plan.preparations()) {
             client.rpc().kv().txn(step, Await.TIMEOUT).get();
@@ -366,7 +366,7 @@ final class ConfigCommandsTest {
             ProgramResult status = cluster.run("config status orders");
             return status.status() == 1 && status.err().contains("2 of 2 instances have refused");
         });
-        assertRefused("config status ordres --wait 1ms", "Check the name");
+        assertRejected("config status ordres --wait 1ms", "Check the name");
         root.kv().put("config/orders/days", "2");
         Await.until(() -> cluster.run("config status application").status() == 0);
         Await.until(() -> cluster.run("config status application")

@@ -149,12 +149,12 @@ final class IncidentsTest {
     @Test
     void a_client_floods_one_prefix() throws Exception {
         Client reports = site.connect("reports", 2);
-        Queue<Throwable> refusals = new ConcurrentLinkedQueue<>();
-        var unused = repeat(20, refusals, () -> reports.kv().put("jobs/state", "v".repeat(40_000)));
+        Queue<Throwable> rejections = new ConcurrentLinkedQueue<>();
+        var unused = repeat(20, rejections, () -> reports.kv().put("jobs/state", "v".repeat(40_000)));
 
         JsonObject problem = awaitProblem("PharosStoreFilling", "store-filling");
         assertThat(problem.get("cause").getAsString()).contains("user reports", "prefix jobs/state");
-        Await.until("the reserve refuses it, without any quota", () -> !refusals.isEmpty());
+        Await.until("the reserve refuses it, without any quota", () -> !rejections.isEmpty());
         awaitProblem("PharosStoreNearlyFull", "quota-nearly-full");
         obey(problem, "pharos quota set user reports --bytes-per-second");
         Client root = site.connect("root", 1);
@@ -162,7 +162,7 @@ final class IncidentsTest {
 
         awaitEnd("PharosStoreFilling");
         awaitEnd("PharosStoreNearlyFull");
-        assertThat(awaitProblem("PharosCallsRefused", "calls-refused")
+        assertThat(awaitProblem("PharosCallsRefused", "calls-rejected")
                         .get("cause")
                         .getAsString())
                 .contains("user reports");

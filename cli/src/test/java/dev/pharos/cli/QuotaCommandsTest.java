@@ -77,7 +77,7 @@ final class QuotaCommandsTest {
         List<CompletableFuture<?>> burst = IntStream.range(0, 50)
                 .<CompletableFuture<?>>mapToObj(i -> client.kv().async().put(Put.of("a/" + i, "v")))
                 .toList();
-        burst.forEach(put -> put.exceptionally(refused -> null).join());
+        burst.forEach(put -> put.exceptionally(rejected -> null).join());
         assertThat(client.kv().get(Get.prefix("a/")).count()).isBetween(1L, 5L);
 
         client.kv().delete(Delete.prefix("a/"));
@@ -187,7 +187,7 @@ final class QuotaCommandsTest {
     }
 
     @Test
-    void a_rate_is_shared_by_the_members_and_its_refusal_is_transient() throws Exception {
+    void a_rate_is_shared_by_the_members_and_its_rejection_is_transient() throws Exception {
         limit("prefix rate/ --bytes-per-second 10");
         site.connect("root", 1).kv().put("rate/a", "v".repeat(10_000));
 
@@ -196,10 +196,10 @@ final class QuotaCommandsTest {
         assertThatThrownBy(() -> other.kv().put("rate/b", ""))
                 .isInstanceOfSatisfying(
                         CallFailedException.class,
-                        refusal -> assertThat(refusal.isTransient()).isTrue())
+                        rejection -> assertThat(rejection.isTransient()).isTrue())
                 .hasMessageContaining("rate limit exceeded: prefix \"rate/\" has a limit of 10 for bytes a second");
         other.kv().delete(Delete.key("rate/a"));
-        Await.until(() -> row("prefixes", "rate/").get("refused").getAsInt() == 1);
+        Await.until(() -> row("prefixes", "rate/").get("rejected").getAsInt() == 1);
     }
 
     @Test
@@ -217,7 +217,7 @@ final class QuotaCommandsTest {
         assertThatThrownBy(() -> watch(client, "w/b"))
                 .hasMessageContaining("user \"watchful\" has a limit of 2 for watches");
         assertThat(row("users", "watchful").get("watches").getAsInt()).isEqualTo(2);
-        assertThat(row("users", "watchful").get("refused").getAsInt()).isEqualTo(2);
+        assertThat(row("users", "watchful").get("rejected").getAsInt()).isEqualTo(2);
         CompletableFuture<?> heard = new CompletableFuture<>();
         client.watchAsync(WatchOptions.key("w/hot/2").withInitialState(), batch -> {
                     if (!batch.events().isEmpty()) {

@@ -93,7 +93,7 @@ final class UndoCommandTest {
     }
 
     @Test
-    void a_generous_moment_is_refused_and_the_advice_reverts_only_the_mistake() throws Exception {
+    void a_generous_moment_is_rejected_and_the_advice_reverts_only_the_mistake() throws Exception {
         long start = put("cfg/", "db=old retired=x keep=1");
         String moment = moment("cfg/");
         put("cfg/", "db=new");
@@ -101,10 +101,10 @@ final class UndoCommandTest {
         put("cfg/", "added=1");
         long mistake = kv.delete(Delete.prefix("cfg/")).revision();
 
-        ProgramResult refusal = cluster.run("undo --prefix cfg/ --yes --to " + moment);
+        ProgramResult rejection = cluster.run("undo --prefix cfg/ --yes --to " + moment);
 
-        assertThat(refusal.status()).isEqualTo(1);
-        assertThat(refusal.out()).containsPattern("stays deleted: created later +cfg/added");
+        assertThat(rejection.status()).isEqualTo(1);
+        assertThat(rejection.out()).containsPattern("stays deleted: created later +cfg/added");
         assertThat(cluster.run("undo --prefix cfg/ --yes").status()).isEqualTo(1);
         assertThat(cluster.succeed("undo --prefix cfg/")
                         .lines()
@@ -113,7 +113,7 @@ final class UndoCommandTest {
                         .orElseThrow())
                 .matches(mistake + " +[-0-9]+ [:0-9]+ +3 +0 +0 +cfg/added and 2 more");
         assertThat(content("cfg/")).isEmpty();
-        ProgramResult undo = follow(refusal.err());
+        ProgramResult undo = follow(rejection.err());
         assertThat(undo.status()).isZero();
         assertThat(content("cfg/")).isEqualTo("added=1 db=new keep=1");
 
@@ -217,16 +217,16 @@ final class UndoCommandTest {
     }
 
     @Test
-    void a_moment_before_the_deleted_keys_existed_is_refused() throws Exception {
+    void a_moment_before_the_deleted_keys_existed_is_rejected() throws Exception {
         put("young/", "old=1");
         String moment = moment("young/");
         put("young/new/", "a=1");
         kv.delete("young/new/a");
 
-        ProgramResult refusal = cluster.run("undo --yes --prefix young/ --to " + moment);
+        ProgramResult rejection = cluster.run("undo --yes --prefix young/ --to " + moment);
 
-        assertThat(refusal.status()).isEqualTo(1);
-        assertThat(follow(refusal.err()).status()).isZero();
+        assertThat(rejection.status()).isEqualTo(1);
+        assertThat(follow(rejection.err()).status()).isZero();
         assertThat(content("young/")).isEqualTo("new/a=1 old=1");
     }
 

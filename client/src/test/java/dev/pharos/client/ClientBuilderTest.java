@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 final class ClientBuilderTest {
-    private static void isRefused(ThrowingCallable wrong, String reason) {
+    private static void isRejected(ThrowingCallable wrong, String reason) {
         assertThatThrownBy(wrong).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(reason);
     }
 
@@ -25,30 +25,30 @@ final class ClientBuilderTest {
                     .map(Object::toString)
                     .containsExactlyInAnyOrder("a:1", "http://b:2", "c:3", "unix:///run/a,b");
         }
-        isRefused(() -> Client.connect("a:1,"), "extra comma");
+        isRejected(() -> Client.connect("a:1,"), "extra comma");
     }
 
     @Test
     void invalid_options_are_rejected_when_they_are_set() {
-        isRefused(() -> Client.builder().build(), "no endpoint is given");
-        isRefused(() -> Client.connect("localhost"), "host:port");
-        isRefused(() -> Client.builder().callTimeout(Duration.ofSeconds(-1)), "must be positive");
-        isRefused(() -> Client.builder().connectTimeout(Duration.ZERO), "must be positive");
-        isRefused(() -> Client.builder().failbackInterval(Duration.ZERO), "must be positive");
-        isRefused(() -> Client.builder().autoSyncInterval(Duration.ZERO), "must be positive");
-        isRefused(() -> Client.builder().keepAlive(Duration.ofSeconds(-1), Duration.ZERO), "must not be negative");
-        isRefused(() -> Client.builder().maxRequestBytes(0), "must be positive");
+        isRejected(() -> Client.builder().build(), "no endpoint is given");
+        isRejected(() -> Client.connect("localhost"), "host:port");
+        isRejected(() -> Client.builder().callTimeout(Duration.ofSeconds(-1)), "must be positive");
+        isRejected(() -> Client.builder().connectTimeout(Duration.ZERO), "must be positive");
+        isRejected(() -> Client.builder().failbackInterval(Duration.ZERO), "must be positive");
+        isRejected(() -> Client.builder().autoSyncInterval(Duration.ZERO), "must be positive");
+        isRejected(() -> Client.builder().keepAlive(Duration.ofSeconds(-1), Duration.ZERO), "must not be negative");
+        isRejected(() -> Client.builder().maxRequestBytes(0), "must be positive");
     }
 
     @Test
     void tls_options_require_an_endpoint_with_tls() {
         ClientBuilder builder = Client.builder().tls(TlsOptions.defaults());
-        isRefused(() -> builder.endpoints(List.of("http://a:1")).build(), "no endpoint uses TLS: [http://a:1]");
+        isRejected(() -> builder.endpoints(List.of("http://a:1")).build(), "no endpoint uses TLS: [http://a:1]");
         builder.endpoints(List.of("b:1")).build().close();
     }
 
     @Test
-    void a_password_in_an_endpoint_is_refused_without_being_repeated() {
+    void a_password_in_an_endpoint_is_rejected_without_being_repeated() {
         assertThatThrownBy(() -> Client.connect("https://root:s3cret@a:1"))
                 .hasMessageContaining("@a:1")
                 .hasMessageNotContaining("s3cret");
@@ -58,9 +58,9 @@ final class ClientBuilderTest {
     void credentials_are_not_sent_without_tls_if_tls_was_asked_for() {
         ClientBuilder builder = Client.builder().credentials(new Credentials.UserPassword("root", "s3cret"));
         try (Client client = builder.endpoints(List.of("https://a:1")).build()) {
-            isRefused(() -> client.forEndpoint(Endpoint.parse("http://b:1")), "http://b:1 has no TLS");
+            isRejected(() -> client.forEndpoint(Endpoint.parse("http://b:1")), "http://b:1 has no TLS");
         }
-        isRefused(
+        isRejected(
                 () -> builder.tls(TlsOptions.defaults())
                         .endpoints(List.of("https://a:1", "http://b:1"))
                         .build(),

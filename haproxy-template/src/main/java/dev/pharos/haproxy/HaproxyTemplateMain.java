@@ -1,7 +1,7 @@
 package dev.pharos.haproxy;
 
 import dev.pharos.haproxy.command.HaproxyTemplateCommands;
-import dev.pharos.runtime.process.ProgramLog;
+import dev.pharos.runtime.process.ToolLogging;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
@@ -13,7 +13,7 @@ public final class HaproxyTemplateMain {
     private HaproxyTemplateMain() {}
 
     public static void main(String[] arguments) {
-        ProgramLog.install(UnaryOperator.identity());
+        ToolLogging.install(UnaryOperator.identity());
         Thread main = Thread.currentThread();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(main), "shutdown"));
         int code = HaproxyTemplateCommands.execute(arguments, writer(FileDescriptor.out), writer(FileDescriptor.err));

@@ -18,7 +18,7 @@ final class SampleCluster {
             sample.run(endpoints);
             return;
         }
-        try (TemporaryFolder folder = TemporaryFolder.create("pharos-sample");
+        try (TemporaryDirectory folder = TemporaryDirectory.create("pharos-sample");
                 LocalCluster cluster = LocalCluster.start(folder.path())) {
             sample.run(cluster.clientUrl());
         }

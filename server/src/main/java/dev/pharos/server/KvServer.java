@@ -412,9 +412,9 @@ public final class KvServer implements AutoCloseable {
                 membership,
                 peerClient,
                 authenticator,
-                componentOptions.memory().calls(OverloadLog.overdrafts(log, metrics.security().shareRefusals)),
+                componentOptions.memory().calls(OverloadLog.overdrafts(log, metrics.security().shareRejections)),
                 observers.quotas(),
-                new TrafficMeter(System.nanoTime(), metrics.security().refusals::increment));
+                new TrafficMeter(System.nanoTime(), metrics.security().rejections::increment));
         GrpcServiceSet services =
                 resources.register(new GrpcServiceSet(member, store, observers.waiting(), context, auditLog));
         return new ClientApiFactory(member, services, context, metrics, auditLog);

@@ -70,8 +70,8 @@ record PreflightCheck(ServerOptions options, ServerLog log) {
 
     /** Says in one sentence, for the log, why a start failed and what to do about it. */
     static String describe(Throwable failure) {
-        if (failure instanceof ListenException refused && refused.takenPort().isPresent()) {
-            int port = refused.takenPort().getAsInt();
+        if (failure instanceof ListenException rejected && rejected.takenPort().isPresent()) {
+            int port = rejected.takenPort().getAsInt();
             return "port " + port + " is in use by "
                     + ListeningProcess.find(port).orElse("a process of another user")
                     + "; stop that process, or start another server beside it with: " + commandForAnotherServer();

@@ -215,7 +215,7 @@ class AutoJoinTest {
     }
 
     @Test
-    void a_taken_name_and_a_url_that_only_this_machine_reaches_are_refused() throws Exception {
+    void a_taken_name_and_a_url_that_only_this_machine_reaches_are_rejected() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(home.resolve("first"));
                 LocalClusterClient client = new LocalClusterClient(cluster.member(0))) {
             LocalServer first = cluster.member(0);

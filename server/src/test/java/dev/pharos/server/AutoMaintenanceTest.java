@@ -219,7 +219,7 @@ final class AutoMaintenanceTest {
     }
 
     @Test
-    void a_flood_is_refused_first_and_others_go_on() throws InterruptedException {
+    void a_flood_is_rejected_first_and_others_go_on() throws InterruptedException {
         start(1, "--quota-backend-bytes=16777216", "--unsafe-no-fsync");
         LeaseGrantRequest lease = LeaseGrantRequest.newBuilder().setTTL(600).build();
         client.lease().leaseGrant(lease);
@@ -237,7 +237,7 @@ final class AutoMaintenanceTest {
 
     @Test
     @Tag("long")
-    void a_flood_of_leases_is_refused_before_the_memory_is_full() throws InterruptedException {
+    void a_flood_of_leases_is_rejected_before_the_memory_is_full() throws InterruptedException {
         start(1, "--unsafe-no-fsync");
         QuotaEnforcer quota = new QuotaEnforcer(member, 0, 10 << 20, true);
         TenantQuotas quotas = new TenantQuotas(member::applied, System::nanoTime);
@@ -261,7 +261,7 @@ final class AutoMaintenanceTest {
                 .cause()
                 .isInstanceOfSatisfying(
                         RequestRejectedException.class,
-                        refusal -> assertThat(refusal.advice())
+                        rejection -> assertThat(rejection.advice())
                                 .startsWith("the memory for keys and leases is 8")
                                 .contains("leaky"));
 

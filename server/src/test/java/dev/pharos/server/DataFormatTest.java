@@ -90,7 +90,7 @@ final class DataFormatTest {
     }
 
     @Test
-    void a_newer_format_is_refused_before_anything_is_changed() throws Exception {
+    void a_newer_format_is_rejected_before_anything_is_changed() throws Exception {
         unpack("format-1");
         Files.writeString(folder.resolve("member/format"), DataDir.FORMAT + 1 + "\n");
         Map<Path, FileTime> before = times();

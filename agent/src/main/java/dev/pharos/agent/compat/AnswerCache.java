@@ -94,7 +94,7 @@ public final class AnswerCache {
     private Account hold(Tenant tenant, long bytes) {
         Account account = waitingMemory.open(tenant);
         if (bytes > 0 && !account.tryCharge(bytes)) {
-            throw new RefusedException(429, "too many large answers are waiting for the " + tenant + "; try again");
+            throw new HttpStatusException(429, "too many large answers are waiting for the " + tenant + "; try again");
         }
         return account;
     }

@@ -53,9 +53,9 @@ public final class AnswerWriter extends Writer {
                         "a list is too long for the memory of the agent, and lacks instances of these services: {0}",
                         truncated.stream().limit(10).toList());
                 return markTruncated(reply, truncated.size());
-            } catch (RefusedException refused) {
-                if (refused.status() != TOO_LARGE || room < MAX_LENGTH / 16) {
-                    throw refused;
+            } catch (HttpStatusException rejected) {
+                if (rejected.status() != TOO_LARGE || room < MAX_LENGTH / 16) {
+                    throw rejected;
                 }
             }
             kept = cut(kept, serviceOf, lengthOf, room, truncated);
@@ -126,7 +126,7 @@ public final class AnswerWriter extends Writer {
 
     private void requireRoom(int length) {
         if (text.length() + length > MAX_LENGTH) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     TOO_LARGE,
                     "the answer would have more than " + MAX_LENGTH
                             + " bytes; ask for less, or give the agent a larger heap");

@@ -12,7 +12,7 @@ import dev.pharos.runtime.http.HttpConnections;
 import dev.pharos.runtime.http.HttpService;
 import dev.pharos.runtime.http.HttpService.Reply;
 import dev.pharos.runtime.http.HttpService.Request;
-import dev.pharos.runtime.process.ProgramMetrics;
+import dev.pharos.runtime.process.ToolMetrics;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.EventLoopShutdown;
@@ -91,7 +91,7 @@ public final class CompatibilityServer implements AutoCloseable {
     private final AgentMemoryPlan memory;
     private final Registry registry;
     private final Users users;
-    private final ProgramMetrics metrics;
+    private final ToolMetrics metrics;
 
     /**
      * @param cluster carries the calls of all users; closed with this
@@ -102,7 +102,7 @@ public final class CompatibilityServer implements AutoCloseable {
             Client cluster,
             String defaultToken,
             Path dataDir,
-            ProgramMetrics metrics,
+            ToolMetrics metrics,
             AgentMemoryPlan memory) {
         this.memory = memory;
         this.answers = new AnswerCache(renderer, memory);
@@ -135,7 +135,7 @@ public final class CompatibilityServer implements AutoCloseable {
         return answers;
     }
 
-    public ProgramMetrics metrics() {
+    public ToolMetrics metrics() {
         return metrics;
     }
 
@@ -190,7 +190,7 @@ public final class CompatibilityServer implements AutoCloseable {
      * Serves an API until this is closed.
      *
      * @param name for metrics
-     * @param newApi is called on the event loop. The result may throw a {@link RefusedException}, or fail with it or
+     * @param newApi is called on the event loop. The result may throw a {@link HttpStatusException}, or fail with it or
      * with a call to the cluster
      */
     public HttpService listen(
@@ -204,7 +204,7 @@ public final class CompatibilityServer implements AutoCloseable {
                 connections,
                 setUp,
                 request -> CompletableFuture.completedFuture(request)
-                        .thenApply(CompatibilityServer::refuseWebPages)
+                        .thenApply(CompatibilityServer::rejectWebPages)
                         .thenCompose(api::handle)
                         .exceptionally(CompatibilityServer::explain)
                         .thenApply(reply -> {
@@ -214,11 +214,11 @@ public final class CompatibilityServer implements AutoCloseable {
     }
 
     /** A page can give its own name the address of this port (DNS rebinding), and then read without an origin. */
-    private static Request refuseWebPages(Request request) {
+    private static Request rejectWebPages(Request request) {
         if (BROWSER.matcher(request.header("User-Agent")).find()
                 && (!ADDRESS.matcher(request.header("Host")).matches()
                         || !Set.of("", "none").contains(request.header("Sec-Fetch-Site")))) {
-            throw new RefusedException(403, "this port is for programs; in a browser, type its IP address");
+            throw new HttpStatusException(403, "this port is for programs; in a browser, type its IP address");
         }
         return request;
     }
@@ -226,9 +226,9 @@ public final class CompatibilityServer implements AutoCloseable {
     private static Reply explain(Throwable failure) {
         Throwable cause = CompletionCause.of(failure);
         String message = String.valueOf(cause.getMessage());
-        if (cause instanceof RefusedException refused) {
-            return Reply.text(refused.status(), message)
-                    .with(refused.status() == 401 ? Map.of("WWW-Authenticate", "Basic realm=\"Pharos\"") : Map.of());
+        if (cause instanceof HttpStatusException rejected) {
+            return Reply.text(rejected.status(), message)
+                    .with(rejected.status() == 401 ? Map.of("WWW-Authenticate", "Basic realm=\"Pharos\"") : Map.of());
         } else if (cause instanceof CallFailedException call) {
             return explain(call);
         } else if (cause instanceof IllegalArgumentException) {

@@ -97,10 +97,10 @@ public final class GuardedView {
         return started.thenRun(() -> {
             String problem = catchUp();
             if (!problem.isEmpty()) {
-                throw new RefusedException(
+                throw new HttpStatusException(
                         503,
                         "the agent has no view of the services that it can trust: " + problem
-                                + (catalog.refusal().isPresent() ? ", and refuses the agent's own user" : "")
+                                + (catalog.rejection().isPresent() ? ", and refuses the agent's own user" : "")
                                 + "; the agent's log says more");
             }
         });

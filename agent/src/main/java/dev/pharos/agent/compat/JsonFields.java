@@ -1,6 +1,6 @@
 package dev.pharos.agent.compat;
 
-import static dev.pharos.agent.compat.RefusedException.require;
+import static dev.pharos.agent.compat.HttpStatusException.require;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -49,7 +49,7 @@ public final class JsonFields {
         try {
             return new JsonFields(JsonParser.parseReader(reader).getAsJsonObject());
         } catch (JsonParseException | IllegalStateException malformed) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     400, "Request decode failed: the body is no JSON object, at " + reader.getPath());
         }
     }
@@ -61,7 +61,7 @@ public final class JsonFields {
             return origin.startsWith("{\"" + api + "\":")
                     ? Optional.of(parser.apply(parse(origin).object(api)))
                     : Optional.empty();
-        } catch (RefusedException malformed) {
+        } catch (HttpStatusException malformed) {
             // Whoever may register can write any origin.
             return Optional.empty();
         }
@@ -69,7 +69,7 @@ public final class JsonFields {
 
     public static void requireSize(int length) {
         if (length > MAX_LENGTH) {
-            throw new RefusedException(413, "a registration may have " + MAX_LENGTH + " bytes");
+            throw new HttpStatusException(413, "a registration may have " + MAX_LENGTH + " bytes");
         }
     }
 
@@ -167,7 +167,7 @@ public final class JsonFields {
     }
 
     /** Refuses the fields that nobody has asked for, apart from empty ones, which newer clients add. */
-    public void refuseOthers() {
+    public void rejectOthers() {
         object.asMap()
                 .forEach((name, value) -> require(
                         asked.contains(fold(name)) || isEmpty(value),

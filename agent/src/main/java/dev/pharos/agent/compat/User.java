@@ -39,8 +39,8 @@ public record User(String name, String token, Client client, Rights rights) {
         }
     }
 
-    private RefusedException denied(String what, String flags) {
-        return new RefusedException(
+    private HttpStatusException denied(String what, String flags) {
+        return new HttpStatusException(
                 403,
                 "Permission denied: the user " + name + " may not " + what + "; run pharos services grant " + name + " "
                         + flags);

@@ -136,7 +136,7 @@ final class Users implements AutoCloseable {
                 .get(Get.key("health").serializable().countOnly())
                 .thenApply(answered -> true)
                 .exceptionallyCompose(failure ->
-                        isRefusal(failure) ? completedFuture(false) : CompletableFuture.failedFuture(failure))
+                        isRejection(failure) ? completedFuture(false) : CompletableFuture.failedFuture(failure))
                 .thenApply(this::mark);
     }
 
@@ -161,7 +161,7 @@ final class Users implements AutoCloseable {
         return open;
     }
 
-    private static boolean isRefusal(Throwable failure) {
+    private static boolean isRejection(Throwable failure) {
         return CompletionCause.of(failure) instanceof CallFailedException call
                 && (call.code() == io.grpc.Status.Code.UNAUTHENTICATED
                         || call.code() == io.grpc.Status.Code.PERMISSION_DENIED
@@ -179,7 +179,7 @@ final class Users implements AutoCloseable {
             });
         }
         if (token.indexOf(':') < 1) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     401,
                     "Permission denied: this cluster has users; send NAME:PASSWORD of one, as Consul's"
                             + " token or in Eureka's URL");
@@ -221,8 +221,9 @@ final class Users implements AutoCloseable {
                 .thenCompose(rights ->
                         confirmToken(client, rights).thenApply(current -> new User(name, token, client, rights)))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        isRefusal(failure)
-                                ? new RefusedException(401, "Permission denied: the user's name or password is wrong")
+                        isRejection(failure)
+                                ? new HttpStatusException(
+                                        401, "Permission denied: the user's name or password is wrong")
                                 : failure));
     }
 
@@ -318,7 +319,7 @@ final class Users implements AutoCloseable {
         /** A caller can make the members refuse logins as too many, and must not keep an old password that way. */
         private boolean stillHolds(Throwable failure) {
             return CompatibilityServer.isOutage(failure)
-                    || (!(CompletionCause.of(failure) instanceof RefusedException)
+                    || (!(CompletionCause.of(failure) instanceof HttpStatusException)
                             && System.nanoTime() - confirmedAt < OVERLOAD_TOLERANCE.toNanos());
         }
 
@@ -370,8 +371,8 @@ final class Users implements AutoCloseable {
             // A local program can choose among all of these.
             String address = client.name().startsWith("127.") ? "loopback" : client.name();
             Attempt attempt = new Attempt(name, new CompletableFuture<>());
-            waiting.addFirst(address, attempt, MAX_WAITING).ifPresent(oldest -> refuse(address, oldest));
-            detach(loop.schedule(() -> refuse(address, attempt), WAIT_SECONDS, TimeUnit.SECONDS));
+            waiting.addFirst(address, attempt, MAX_WAITING).ifPresent(oldest -> reject(address, oldest));
+            detach(loop.schedule(() -> reject(address, attempt), WAIT_SECONDS, TimeUnit.SECONDS));
             loop.execute(this::startMore);
             return attempt.turn()
                     .thenCompose(started -> login.get().whenComplete((user, failure) -> {
@@ -385,9 +386,10 @@ final class Users implements AutoCloseable {
             startMore();
         }
 
-        private void refuse(String address, Attempt attempt) {
+        private void reject(String address, Attempt attempt) {
             waiting.remove(address, attempt);
-            attempt.turn().completeExceptionally(new RefusedException(429, "too many logins are waiting; try again"));
+            attempt.turn()
+                    .completeExceptionally(new HttpStatusException(429, "too many logins are waiting; try again"));
         }
 
         private void startMore() {

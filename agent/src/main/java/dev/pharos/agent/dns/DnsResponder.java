@@ -4,7 +4,7 @@ import com.codahale.metrics.Counter;
 import dev.pharos.agent.dns.DnsServer.DnsOptions;
 import dev.pharos.agent.dns.DnsZone.Answer;
 import dev.pharos.agent.dns.DnsZone.Entry;
-import dev.pharos.runtime.process.ProgramMetrics;
+import dev.pharos.runtime.process.ToolMetrics;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -71,7 +71,7 @@ public final class DnsResponder {
     }
 
     /** @param ownAddress the address of the zones' name server */
-    public DnsResponder(List<DnsZone> zones, DnsOptions options, InetAddress ownAddress, ProgramMetrics metrics) {
+    public DnsResponder(List<DnsZone> zones, DnsOptions options, InetAddress ownAddress, ToolMetrics metrics) {
         this.zones = zones.stream()
                 .sorted(Comparator.comparing(zone -> -zone.origin().labels()))
                 .toList();

@@ -312,10 +312,10 @@ public final class FollowedServices implements AutoCloseable {
     }
 
     /** Returns why the registry refuses the agent; empty if it doesn't. */
-    public Optional<String> refusal() {
+    public Optional<String> rejection() {
         return catalog()
-                .flatMap(ServiceCatalog::refusal)
-                .or(() -> Optional.ofNullable(heartbeat).flatMap(PrefixCache::refusal));
+                .flatMap(ServiceCatalog::rejection)
+                .or(() -> Optional.ofNullable(heartbeat).flatMap(PrefixCache::rejection));
     }
 
     /** Returns the catalog of all services, while the whole registry is copied. */

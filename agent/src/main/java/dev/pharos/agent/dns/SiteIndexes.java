@@ -12,8 +12,8 @@ import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
-import dev.pharos.runtime.process.ProgramMetrics;
-import dev.pharos.runtime.process.ProgramMetrics.Sample;
+import dev.pharos.runtime.process.ToolMetrics;
+import dev.pharos.runtime.process.ToolMetrics.Sample;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -123,7 +123,7 @@ public final class SiteIndexes implements AutoCloseable {
     }
 
     /** Declares the metrics of all links of this site, and of where calls go. */
-    public void addMetrics(ProgramMetrics metrics) {
+    public void addMetrics(ToolMetrics metrics) {
         metrics.addTruncatedServices(budget::truncatedServices);
         metrics.add(
                 "preserved_instances",

@@ -209,7 +209,7 @@ final class CallLimits implements ServerInterceptor {
     /** Counts the fields of each request before anything parses it. The service sees a refused call as cancelled. */
     private static final class RequestCharger<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ChargedCall<Q, ?> call;
-        private boolean isRefused;
+        private boolean isRejected;
 
         RequestCharger(ChargedCall<Q, ?> call, ServerCall.Listener<Q> service) {
             super(service);
@@ -218,15 +218,15 @@ final class CallLimits implements ServerInterceptor {
 
         @Override
         public void onMessage(Q request) {
-            if (isRefused || call.isClosed()) {
+            if (isRejected || call.isClosed()) {
                 return;
             }
             try {
                 hold((byte[]) request);
-            } catch (StatusRuntimeException refusal) {
-                isRefused = true;
+            } catch (StatusRuntimeException rejection) {
+                isRejected = true;
                 super.onCancel();
-                close(call, refusal);
+                close(call, rejection);
                 return;
             }
             super.onMessage(request);
@@ -243,7 +243,7 @@ final class CallLimits implements ServerInterceptor {
 
         @Override
         public void onHalfClose() {
-            if (!isRefused) {
+            if (!isRejected) {
                 super.onHalfClose();
             }
         }

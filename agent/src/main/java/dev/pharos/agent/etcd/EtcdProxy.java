@@ -10,7 +10,7 @@ import dev.pharos.client.internal.Namespace;
 import dev.pharos.runtime.http.HttpService;
 import dev.pharos.runtime.http.HttpService.Reply;
 import dev.pharos.runtime.http.HttpService.Request;
-import dev.pharos.runtime.process.ProgramMetrics;
+import dev.pharos.runtime.process.ToolMetrics;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.internal.Rpc;
@@ -56,7 +56,7 @@ public final class EtcdProxy implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(EtcdProxy.class.getName());
     private static final long STOP_SECONDS = 2;
     private static final Probe HEALTH =
-            Probe.of(Caller.ANONYMOUS, KeyRange.single(Bytes.fromUtf8("health")), Consistency.LINEARIZABLE);
+            Probe.of(CallerCredentials.ANONYMOUS, KeyRange.single(Bytes.fromUtf8("health")), Consistency.LINEARIZABLE);
 
     /**
      * What the endpoint does.
@@ -83,7 +83,7 @@ public final class EtcdProxy implements AutoCloseable {
     private final SharedLeaseRenewals renewals;
     private final @Nullable ProxyMembers members;
     private final Map<LocalCall, EtcdMethod> openCalls = new HashMap<>();
-    private final ProgramMetrics metrics = new ProgramMetrics("pharos_agent_proxy_");
+    private final ToolMetrics metrics = new ToolMetrics("pharos_agent_proxy_");
     private volatile Supplier<String> agentMetrics = () -> "";
     private long startedCalls;
 
@@ -234,8 +234,8 @@ public final class EtcdProxy implements AutoCloseable {
     }
 
     /** Returns the reasons why the cluster doesn't let the agent follow prefixes. Thread-safe. */
-    public List<String> refusals() {
-        return views.refusals();
+    public List<String> rejections() {
+        return views.rejections();
     }
 
     @Override

@@ -5,7 +5,7 @@ import com.google.protobuf.Parser;
 import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.FairBudget.Account;
-import dev.pharos.wire.internal.GrpcRefusal;
+import dev.pharos.wire.internal.GrpcRejection;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -17,7 +17,7 @@ import java.util.Optional;
 /** A call of a local client, with its messages as bytes. It ends once; whatever is sent later is dropped. */
 abstract class LocalCall extends ServerCall.Listener<byte[]> {
     private final ServerCall<byte[], byte[]> call;
-    private final Caller caller;
+    private final CallerCredentials caller;
     private final Account memory = ChargedCall.currentAccount();
     private final boolean requiresLeader;
     private boolean hasSentHeaders;
@@ -25,7 +25,7 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
 
     protected LocalCall(ServerCall<byte[], byte[]> call, Metadata headers) {
         this.call = call;
-        this.caller = Caller.of(headers);
+        this.caller = CallerCredentials.of(headers);
         this.requiresLeader = CallHeaders.isSet(headers, CallHeaders.HAS_LEADER);
     }
 
@@ -37,7 +37,7 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
     /** Releases what the call holds. Called once, whichever side has ended it. */
     protected abstract void onEnded();
 
-    protected final Caller caller() {
+    protected final CallerCredentials caller() {
         return caller;
     }
 
@@ -74,7 +74,7 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
         try {
             return Optional.of(parser.parseFrom(request));
         } catch (InvalidProtocolBufferException malformed) {
-            end(GrpcRefusal.malformedRequest(String.valueOf(malformed.getMessage())));
+            end(GrpcRejection.malformedRequest(String.valueOf(malformed.getMessage())));
             return Optional.empty();
         }
     }

@@ -140,7 +140,7 @@ final class LocalWatchStream extends LocalCall {
     private void create(WatchCreateRequest request) {
         long start = request.getStartRevision();
         if (start < 0) {
-            refuse(newestHeader, WatchCancelReason.NEGATIVE_START_REVISION.text());
+            reject(newestHeader, WatchCancelReason.NEGATIVE_START_REVISION.text());
         } else {
             // Most watches start just after the current revision, and reading that one would be an error.
             check(request, shared.widen(LocalWatch.keysOf(request)), start > 1 ? start - 1 : start, false);
@@ -164,7 +164,7 @@ final class LocalWatchStream extends LocalCall {
             } else if (error == EtcdError.PERMISSION_DENIED && !feedKeys.equals(keys)) {
                 check(request, keys, pastRevision, mayBeCompacted);
             } else if (error != null && (error == EtcdError.PERMISSION_DENIED || error.wantsNewToken())) {
-                refuse(newestHeader, GoStatusText.of(result.status()));
+                reject(newestHeader, GoStatusText.of(result.status()));
             } else if (result.status().getCode() == Status.Code.DEADLINE_EXCEEDED) {
                 interrupt("the cluster doesn't answer");
             } else {
@@ -176,11 +176,11 @@ final class LocalWatchStream extends LocalCall {
     private void open(WatchCreateRequest request, ResponseHeader header, Topic topic, boolean mayBeCompacted) {
         long bytes = WATCH_BYTES + FieldCount.heapBytes(request);
         if (LocalWatch.keysOf(request).isEmpty()) {
-            refuse(header, WatchCancelReason.EMPTY_RANGE.text());
+            reject(header, WatchCancelReason.EMPTY_RANGE.text());
         } else if (request.getWatchId() != 0 && watches.containsKey(request.getWatchId())) {
-            refuse(header, WatchCancelReason.DUPLICATE_WATCH_ID.text());
+            reject(header, WatchCancelReason.DUPLICATE_WATCH_ID.text());
         } else if (!memory().tryCharge(bytes)) {
-            refuse(header, "etcdserver: too many watchers for this client's share of the agent");
+            reject(header, "etcdserver: too many watchers for this client's share of the agent");
         } else {
             shared.addWatch();
             long id = request.getWatchId() != 0 ? request.getWatchId() : assignId();
@@ -208,7 +208,7 @@ final class LocalWatchStream extends LocalCall {
         return nextId++;
     }
 
-    private void refuse(ResponseHeader header, String reason) {
+    private void reject(ResponseHeader header, String reason) {
         respond(WatchResponse.newBuilder()
                 .setHeader(header)
                 .setWatchId(NO_WATCH)

@@ -217,12 +217,12 @@ final class PassThroughCall extends LocalCall {
 
     /** The range request of a call. Exactly one of {@link #answer}, {@link #fail} and {@link #forward} is called. */
     record RangeRead(PassThroughCall call, RangeRequest request) {
-        Caller caller() {
+        CallerCredentials caller() {
             return call.caller();
         }
 
         /** Whether the caller prefers an error to an answer while the cluster is away. */
-        boolean refusesStale() {
+        boolean rejectsStale() {
             return call.requiresLeader();
         }
 

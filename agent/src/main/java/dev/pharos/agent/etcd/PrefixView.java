@@ -78,7 +78,7 @@ final class PrefixView {
     private @Nullable ViewWatch watch;
     private boolean isWaitCheckScheduled;
     private String loggedProblem = "";
-    private volatile Optional<String> refusal = Optional.empty();
+    private volatile Optional<String> rejection = Optional.empty();
 
     PrefixView(Upstream upstream, Bytes prefix, long maxBytes) {
         this.upstream = upstream;
@@ -176,8 +176,8 @@ final class PrefixView {
     }
 
     /** Returns why the cluster has refused the last read of the keys. Thread-safe. */
-    Optional<String> refusal() {
-        return refusal;
+    Optional<String> rejection() {
+        return rejection;
     }
 
     /** Loads the keys and follows them, until the channel is closed. */
@@ -192,9 +192,9 @@ final class PrefixView {
 
     private void loadPage(RangeRequest request, SortedKeyValues loaded, long revisionBefore) {
         call(KVGrpc.getRangeMethod(), request, (page, failure) -> {
-            refusal = page == null
+            rejection = page == null
                             && CompletionCause.of(failure) instanceof CallFailedException call
-                            && call.isRefusal()
+                            && call.isRejection()
                             && !call.is(EtcdError.COMPACTED)
                     ? Optional.of("the cluster refuses --follow " + prefix + ": " + call.getMessage())
                     : Optional.empty();

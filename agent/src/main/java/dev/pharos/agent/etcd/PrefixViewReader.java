@@ -78,7 +78,7 @@ final class PrefixViewReader {
      * if it has never read before. Tokens aren't checked in the background, because that would keep them from expiring.
      */
     private void checkInBackground(PrefixView view) {
-        Probe probe = permissionProbe(Caller.ANONYMOUS, view);
+        Probe probe = permissionProbe(CallerCredentials.ANONYMOUS, view);
         Permission known = permissions.getIfPresent(probe);
         Runnable repeat = () -> upstream.later(BACKGROUND_INTERVAL, () -> checkInBackground(view));
         if (known == null
@@ -90,7 +90,7 @@ final class PrefixViewReader {
         }
     }
 
-    private static Probe permissionProbe(Caller caller, PrefixView view) {
+    private static Probe permissionProbe(CallerCredentials caller, PrefixView view) {
         return Probe.of(caller, view.keys(), Consistency.SERIALIZABLE);
     }
 
@@ -115,8 +115,8 @@ final class PrefixViewReader {
     }
 
     /** Returns the reasons why the cluster doesn't let the agent follow prefixes. Thread-safe. */
-    List<String> refusals() {
-        return views.stream().flatMap(view -> view.refusal().stream()).toList();
+    List<String> rejections() {
+        return views.stream().flatMap(view -> view.rejection().stream()).toList();
     }
 
     /** Called when a local client may have changed users or roles. The next reads check their permissions again. */
@@ -220,8 +220,8 @@ final class PrefixViewReader {
     }
 
     /** A server may hold up a call because of its token, which must not count as an outage for other callers. */
-    private void suspectOutage(Caller unanswered) {
-        if (unanswered.equals(Caller.ANONYMOUS)) {
+    private void suspectOutage(CallerCredentials unanswered) {
+        if (unanswered.equals(CallerCredentials.ANONYMOUS)) {
             upstream.markAway();
             return;
         }
@@ -262,10 +262,10 @@ final class PrefixViewReader {
         boolean isAllowed = known != null
                 && known.isGranted()
                 && known.askedNanos() - view.historyStartNanos() >= 0
-                && ((read.caller().equals(Caller.ANONYMOUS)
+                && ((read.caller().equals(CallerCredentials.ANONYMOUS)
                                 && view.changedNanos() - known.askedNanos() < STALE_PERMISSION_NANOS)
                         || !view.hasWriteAfter(keysOf(read), known.revision()));
-        if (isAllowed && !read.refusesStale()) {
+        if (isAllowed && !read.rejectsStale()) {
             staleReads++;
             answer(read, view.read(read.request()));
         } else {

@@ -49,11 +49,12 @@ final class ReadProbes {
      * @param keys that the caller must be allowed to read; empty to ask only for the revision
      * @param pastRevision that must be neither compacted nor in the future; 0 for none
      */
-    record Probe(Caller caller, Optional<KeyRange> keys, Consistency consistency, long pastRevision) {
+    record Probe(CallerCredentials caller, Optional<KeyRange> keys, Consistency consistency, long pastRevision) {
         /** Servers answer a transaction without operations also if it has no token. */
-        static final Probe REVISION = new Probe(Caller.ANONYMOUS, Optional.empty(), Consistency.SERIALIZABLE, 0);
+        static final Probe REVISION =
+                new Probe(CallerCredentials.ANONYMOUS, Optional.empty(), Consistency.SERIALIZABLE, 0);
 
-        static Probe of(Caller caller, KeyRange keys, Consistency consistency) {
+        static Probe of(CallerCredentials caller, KeyRange keys, Consistency consistency) {
             return new Probe(caller, Optional.of(keys), consistency, 0);
         }
 

@@ -38,7 +38,7 @@ final class SharedLeaseRenewals {
     private final Upstream upstream;
 
     /** The streams that new clients join. */
-    private final Map<Caller, SharedStream> streams = new HashMap<>();
+    private final Map<CallerCredentials, SharedStream> streams = new HashMap<>();
 
     private int streamCount;
 
@@ -55,7 +55,7 @@ final class SharedLeaseRenewals {
         return streamCount;
     }
 
-    private SharedStream common(Caller caller) {
+    private SharedStream common(CallerCredentials caller) {
         return streams.computeIfAbsent(caller, SharedStream::new);
     }
 
@@ -130,7 +130,7 @@ final class SharedLeaseRenewals {
      * move. They all return to the common stream when they have their answers.
      */
     private final class SharedStream extends ClientCall.Listener<LeaseKeepAliveResponse> {
-        private final Caller caller;
+        private final CallerCredentials caller;
         private final Set<LocalStream> clients = new HashSet<>();
         private final Deque<Renewal> unsent = new ArrayDeque<>();
 
@@ -142,7 +142,7 @@ final class SharedLeaseRenewals {
         private boolean isCheckScheduled;
         private int failedAttempts;
 
-        SharedStream(Caller caller) {
+        SharedStream(CallerCredentials caller) {
             this.caller = caller;
             streamCount++;
         }

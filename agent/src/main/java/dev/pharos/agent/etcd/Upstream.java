@@ -51,7 +51,7 @@ final class Upstream {
 
     /** Opens a stream with the permissions of a caller. It fails when its member is lost or has no leader. */
     <Q, A> ForwardedCall<Q, A> openStream(
-            MethodDescriptor<Q, A> method, Caller caller, ClientCall.Listener<A> listener) {
+            MethodDescriptor<Q, A> method, CallerCredentials caller, ClientCall.Listener<A> listener) {
         return channel.forward(
                 method,
                 new ForwardedCall.Options(

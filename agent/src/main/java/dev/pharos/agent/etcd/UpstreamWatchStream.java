@@ -42,7 +42,7 @@ final class UpstreamWatchStream extends ClientCall.Listener<WatchResponse> {
     private boolean hasRequestedProgress;
     private boolean isClosed;
 
-    UpstreamWatchStream(Upstream upstream, Caller caller) {
+    UpstreamWatchStream(Upstream upstream, CallerCredentials caller) {
         this.upstream = upstream;
         this.call = upstream.openStream(WatchGrpc.getWatchMethod(), caller, this);
         read();

@@ -36,7 +36,7 @@ final class WatchFeed {
     private static final int EVENT_OVERHEAD_BYTES = 200;
 
     /** What subscribers of the same feed have in common. */
-    record Topic(Caller caller, KeyRange keys, boolean hasPrevious) {
+    record Topic(CallerCredentials caller, KeyRange keys, boolean hasPrevious) {
         Topic withKeys(KeyRange other) {
             return new Topic(caller, other, hasPrevious);
         }

@@ -1,5 +1,5 @@
 /**
- * Registration for programs that can't register themselves: {@link ServiceDefinitionFolder} keeps the services of a
+ * Registration for programs that can't register themselves: {@link ServiceDefinitionDirectory} keeps the services of a
  * folder's files checked and registered.
  *
  * <p>Threads: any. Checks run on the client's callback threads.

@@ -108,7 +108,7 @@ public final class ImportLink implements AutoCloseable {
         KeySelector keys = new KeySelector(options);
         // Separate, so that a long outage does not delay the first retry after a refusal.
         ExponentialBackoff reconnects = new ExponentialBackoff(Duration.ofMillis(100), MAX_RECONNECT_DELAY);
-        ExponentialBackoff refusals = new ExponentialBackoff(Duration.ofMillis(100), Duration.ofSeconds(30));
+        ExponentialBackoff rejections = new ExponentialBackoff(Duration.ofMillis(100), Duration.ofSeconds(30));
         long turnEndNanos = System.nanoTime() + turns.nextDelay().toNanos();
         while (leadership.isHeld()) {
             Optional<RuntimeException> failure = runSession(leadership, reporter, keys);
@@ -118,7 +118,7 @@ public final class ImportLink implements AutoCloseable {
             if (reporter.takeSuccess()) {
                 mayResume = true;
                 reconnects.reset();
-                refusals.reset();
+                rejections.reset();
                 turns.reset();
                 turnEndNanos = System.nanoTime() + turns.nextDelay().toNanos();
             }
@@ -126,8 +126,8 @@ public final class ImportLink implements AutoCloseable {
             if (failure.isPresent() && !onFailure(failure.get(), leadership, reporter, turnEndNanos)) {
                 return;
             }
-            boolean isRefusal = failure.isPresent() && !isTransient(failure.get());
-            Thread.sleep((isRefusal ? refusals : reconnects).nextDelay().toMillis());
+            boolean isRejection = failure.isPresent() && !isTransient(failure.get());
+            Thread.sleep((isRejection ? rejections : reconnects).nextDelay().toMillis());
         }
     }
 

@@ -19,7 +19,7 @@ final class AnswerWriterTest {
         List<String> rendered = new ArrayList<>();
         AnswerWriter.renderTruncating(instances, name -> name, name -> LENGTH, kept -> {
             if (kept.size() > 1000) {
-                throw new RefusedException(507, "too long");
+                throw new HttpStatusException(507, "too long");
             }
             rendered.addAll(kept);
             return Reply.of(200, "text/plain", new byte[0]);

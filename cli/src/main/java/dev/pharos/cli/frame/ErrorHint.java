@@ -3,7 +3,7 @@ package dev.pharos.cli.frame;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.EndpointFailures;
 import dev.pharos.client.model.EndpointFailures.Cause;
-import dev.pharos.runtime.process.ProgramLog;
+import dev.pharos.runtime.process.ToolLogging;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.wire.error.EtcdError;
 import java.util.Map;
@@ -59,7 +59,7 @@ public final class ErrorHint {
     }
 
     private static String connectionHint(EndpointFailures failures) {
-        String text = ProgramLog.namingFlags(ByteText.ofUnicode(failures.description()));
+        String text = ToolLogging.namingFlags(ByteText.ofUnicode(failures.description()));
         boolean namesFlag = failures.has(Cause.CONNECTION_REFUSED) || failures.has(Cause.CERTIFICATE);
         return namesFlag ? text : text + ". Check --endpoints, or raise --command-timeout.";
     }

@@ -243,9 +243,9 @@ public final class RunningCommand implements AutoCloseable {
         Client made = clientFromFlags(described, prompt).client(endpoints);
         try {
             authenticate(made);
-        } catch (ExitException refused) {
+        } catch (ExitException rejected) {
             made.close();
-            throw refused;
+            throw rejected;
         }
         return made;
     }

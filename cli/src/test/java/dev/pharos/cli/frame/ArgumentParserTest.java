@@ -20,7 +20,7 @@ final class ArgumentParserTest {
         return ArgumentParser.parse(FLAGS, List.of(words));
     }
 
-    private static void refused(String text, String... words) {
+    private static void rejected(String text, String... words) {
         assertThatThrownBy(() -> read(words)).isInstanceOf(UsageException.class).hasMessage(text);
     }
 
@@ -91,18 +91,18 @@ final class ArgumentParserTest {
 
     @Test
     void invalid_arguments_are_rejected_with_the_messages_of_etcdctl() {
-        refused("unknown flag: --none", "--none=3");
-        refused("unknown shorthand flag: 'x' in -xy", "-xy");
-        refused("unknown shorthand flag: '1' in -1", "a", "-1");
-        refused("flag needs an argument: --name", "--name");
-        refused("flag needs an argument: 'n' in -n", "-n");
-        refused(
+        rejected("unknown flag: --none", "--none=3");
+        rejected("unknown shorthand flag: 'x' in -xy", "-xy");
+        rejected("unknown shorthand flag: '1' in -1", "a", "-1");
+        rejected("flag needs an argument: --name", "--name");
+        rejected("flag needs an argument: 'n' in -n", "-n");
+        rejected(
                 "invalid argument \"x\" for \"--limit\" flag: strconv.ParseInt: parsing \"x\": invalid syntax",
                 "--limit=x");
-        refused(
+        rejected(
                 "invalid argument \"x\" for \"-p, --prefix\" flag: strconv.ParseBool: parsing \"x\": invalid syntax",
                 "--prefix=x");
-        refused("invalid argument \"5\" for \"--wait\" flag: time: missing unit in duration \"5\"", "--wait", "5");
+        rejected("invalid argument \"5\" for \"--wait\" flag: time: missing unit in duration \"5\"", "--wait", "5");
     }
 
     @Test

@@ -173,7 +173,7 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
      * Returns whether a server rejected the call, and will keep rejecting it until a permission, a limit or the request
      * is changed.
      */
-    public boolean isRefusal() {
+    public boolean isRejection() {
         return !isTransient() && !isClientClosed() && code != Status.Code.CANCELLED;
     }
 

@@ -187,13 +187,13 @@ final class KeepAliveLeaseTest {
     void a_rejected_lease_does_not_affect_the_others() {
         List<KeepAliveLease> leases = List.of(newLease(1), newLease(2), newLease(3));
         scheduler.advance(THIRD);
-        int refusals = 0;
+        int rejections = 0;
         // The server ends the stream at the rejected renewal and doesn't look at later ones.
         for (int answers = 0; answers < 10; answers++) {
             if (server.unanswered.isEmpty()) {
                 scheduler.advance(Duration.ofMillis(500));
             } else if (server.unanswered.peek() == 2) {
-                refusals++;
+                rejections++;
                 server.end(Status.PERMISSION_DENIED);
             } else {
                 server.answer(TTL);
@@ -203,7 +203,7 @@ final class KeepAliveLeaseTest {
         assertThat(leases.stream().map(KeepAliveLease::state))
                 .containsExactly(LeaseState.HELD, LeaseState.LOST, LeaseState.HELD);
         assertThat(leases.get(1).lost()).isCompletedWithValue(LeaseLossReason.RENEWAL_REJECTED);
-        assertThat(refusals).isBetween(1, 2);
+        assertThat(rejections).isBetween(1, 2);
     }
 
     @Test

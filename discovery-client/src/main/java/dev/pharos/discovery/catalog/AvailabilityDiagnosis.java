@@ -192,7 +192,7 @@ final class AvailabilityDiagnosis {
     /** Reads the names of all services, or returns only this one if the user may not read the others. */
     private CompletableFuture<Set<String>> serviceNames() {
         return prefix.startsWith(keys.rootPrefix())
-                ? serviceNamesFrom(keys.rootPrefix(), new TreeSet<>()).exceptionally(refused -> Set.of(service))
+                ? serviceNamesFrom(keys.rootPrefix(), new TreeSet<>()).exceptionally(rejected -> Set.of(service))
                 : CompletableFuture.completedFuture(Set.of(service));
     }
 

@@ -38,8 +38,8 @@ final class ImportedSite implements SiteOverlay {
     }
 
     @Override
-    public Optional<String> refusal() {
-        return links.refusal();
+    public Optional<String> rejection() {
+        return links.rejection();
     }
 
     static Optional<SiteLink> linkOf(PrefixCache links, SiteKeys site, String registryPrefix) {

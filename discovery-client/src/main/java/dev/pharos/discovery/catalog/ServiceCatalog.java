@@ -124,7 +124,7 @@ public final class ServiceCatalog implements AutoCloseable {
     private final LostInstanceProber prober = new LostInstanceProber(this::onConnectionRefused);
     /** Preserved instances that refuse connections, until the next update removes them. */
     @GuardedBy("this")
-    private final List<ServiceInstance> refused = new ArrayList<>();
+    private final List<ServiceInstance> rejected = new ArrayList<>();
 
     @GuardedBy("this")
     private Set<String> truncated = Set.of();
@@ -291,8 +291,8 @@ public final class ServiceCatalog implements AutoCloseable {
     }
 
     /** Returns why the registry refuses to send the services, such as a missing permission; empty if it doesn't. */
-    public Optional<String> refusal() {
-        return cache.refusal();
+    public Optional<String> rejection() {
+        return cache.rejection();
     }
 
     boolean hasRegistryAnswered() {
@@ -300,8 +300,8 @@ public final class ServiceCatalog implements AutoCloseable {
     }
 
     /** Returns why the registry refuses to send what failover needs to know of other sites; empty if it doesn't. */
-    public synchronized Optional<String> sitesRefusal() {
-        return sites.refusal();
+    public synchronized Optional<String> sitesRejection() {
+        return sites.rejection();
     }
 
     /** Returns the keys whose values are ignored because they can't be decoded. */
@@ -511,22 +511,22 @@ public final class ServiceCatalog implements AutoCloseable {
 
     /** Collects refused instances, so that many of them make one update. */
     private synchronized void onConnectionRefused(ServiceInstance instance) {
-        refused.add(instance);
-        if (refused.size() == 1) {
-            callbacks.execute(this::removeRefused);
+        rejected.add(instance);
+        if (rejected.size() == 1) {
+            callbacks.execute(this::removeRejected);
         }
     }
 
-    private synchronized void removeRefused() {
+    private synchronized void removeRejected() {
         Set<String> names = new LinkedHashSet<>();
-        for (ServiceInstance instance : refused) {
+        for (ServiceInstance instance : rejected) {
             SelfPreservation preservation = preservations.get(instance.service());
             if (preservation != null) {
                 preservation.onConnectionRefused(instance);
                 names.add(instance.service());
             }
         }
-        refused.clear();
+        rejected.clear();
         evaluate(names, cache.snapshot().revision());
     }
 
@@ -585,7 +585,7 @@ public final class ServiceCatalog implements AutoCloseable {
         }
 
         /** Returns why the registry refuses to send the keys about other sites; empty if it doesn't. */
-        default Optional<String> refusal() {
+        default Optional<String> rejection() {
             return Optional.empty();
         }
 
@@ -604,7 +604,7 @@ public final class ServiceCatalog implements AutoCloseable {
         private static final int CONNECT_TIMEOUT_MILLIS = 1000;
         private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-        private final Consumer<ServiceInstance> onRefused;
+        private final Consumer<ServiceInstance> onRejected;
         private final Executor executor = CallbackThreadPool.create();
 
         @GuardedBy("this")
@@ -616,8 +616,8 @@ public final class ServiceCatalog implements AutoCloseable {
         @GuardedBy("this")
         private int activeThreads;
 
-        LostInstanceProber(Consumer<ServiceInstance> onRefused) {
-            this.onRefused = onRefused;
+        LostInstanceProber(Consumer<ServiceInstance> onRejected) {
+            this.onRejected = onRejected;
         }
 
         /** Probes the instances that weren't probed recently. Doesn't block. */
@@ -639,8 +639,8 @@ public final class ServiceCatalog implements AutoCloseable {
 
         private void runProbes() {
             for (ServiceInstance next = nextInstance(); next != null; next = nextInstance()) {
-                if (isRefused(next)) {
-                    onRefused.accept(next);
+                if (isRejected(next)) {
+                    onRejected.accept(next);
                 }
             }
         }
@@ -653,11 +653,11 @@ public final class ServiceCatalog implements AutoCloseable {
             return next;
         }
 
-        private static boolean isRefused(ServiceInstance instance) {
+        private static boolean isRejected(ServiceInstance instance) {
             try (Socket socket = new Socket()) {
                 socket.connect(new InetSocketAddress(instance.host(), instance.port()), CONNECT_TIMEOUT_MILLIS);
                 return false;
-            } catch (ConnectException refused) {
+            } catch (ConnectException rejected) {
                 return true;
             } catch (IOException undecided) {
                 return false;

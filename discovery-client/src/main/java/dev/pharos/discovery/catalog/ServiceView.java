@@ -159,7 +159,7 @@ public final class ServiceView implements AutoCloseable {
     }
 
     private DiscoveryException withSites(DiscoveryException cause) {
-        String others = catalog.sitesRefusal()
+        String others = catalog.sitesRejection()
                 .map(reason -> " (other sites can't be read: " + reason + "; see pharos services grant --sites)")
                 .orElseGet(() -> sites().stream()
                         .filter(site -> !site.site().equals(SiteShare.LOCAL))

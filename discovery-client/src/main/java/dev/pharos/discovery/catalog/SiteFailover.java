@@ -198,11 +198,11 @@ final class SiteFailover implements SiteOverlay {
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> rejection() {
         return Optional.ofNullable(links)
-                .flatMap(PrefixCache::refusal)
+                .flatMap(PrefixCache::rejection)
                 .or(() -> copies.values().stream()
-                        .flatMap(copy -> copy.refusal().stream())
+                        .flatMap(copy -> copy.rejection().stream())
                         .findFirst());
     }
 

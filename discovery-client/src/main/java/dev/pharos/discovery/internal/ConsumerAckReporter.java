@@ -71,7 +71,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
     /** How long keys stay while others are being written in their place. */
     private static final long TAKE_OVER_MILLIS = 2_000;
 
-    private static final long RETRY_AFTER_REFUSAL_MILLIS = 60_000;
+    private static final long RETRY_AFTER_REJECTION_MILLIS = 60_000;
 
     /** No key of an instance is empty. */
     private static final String NO_KEY = "";
@@ -318,14 +318,14 @@ public final class ConsumerAckReporter implements AutoCloseable {
         @Override
         public void onEnd(Optional<CallFailedException> failure) {
             execute(() ->
-                    reopenLater(failure.filter(ConsumerAckReporter::isRefusal).isPresent()));
+                    reopenLater(failure.filter(ConsumerAckReporter::isRejection).isPresent()));
             if (isClosed) {
                 closed.complete(null);
             }
         }
     }
 
-    private static boolean isRefusal(CallFailedException failure) {
+    private static boolean isRejection(CallFailedException failure) {
         return switch (failure.code()) {
             case UNIMPLEMENTED, PERMISSION_DENIED, RESOURCE_EXHAUSTED -> true;
             case INVALID_ARGUMENT ->
@@ -334,13 +334,13 @@ public final class ConsumerAckReporter implements AutoCloseable {
         };
     }
 
-    private void reopenLater(boolean isRefused) {
+    private void reopenLater(boolean isRejected) {
         stream = null;
         unsent.clear();
         isPaused = true;
-        setWritesKeys(writesKeys || isRefused);
+        setWritesKeys(writesKeys || isRejected);
         long millis =
-                isRefused ? RETRY_AFTER_REFUSAL_MILLIS : backoff.nextDelay().toMillis() + 1;
+                isRejected ? RETRY_AFTER_REJECTION_MILLIS : backoff.nextDelay().toMillis() + 1;
         schedule(millis + ThreadLocalRandom.current().nextLong(millis), () -> {
             isPaused = false;
             send();

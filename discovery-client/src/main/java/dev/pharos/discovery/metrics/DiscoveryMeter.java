@@ -21,7 +21,7 @@ public enum DiscoveryMeter {
     /** Registrations that were lost, or may have been lost, and are being restored. */
     LOST("registrations.lost", Type.GAUGE),
     /** Registrations that the registry rejects, or whose latest change it rejects. */
-    REFUSED("registrations.refused", Type.GAUGE),
+    REJECTED("registrations.rejected", Type.GAUGE),
 
     /** Registrations that were restored after a loss. */
     REREGISTRATIONS("registrations.returns", Type.COUNTER);

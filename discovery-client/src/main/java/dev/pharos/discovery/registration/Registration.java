@@ -78,7 +78,7 @@ import java.util.function.UnaryOperator;
  * </pre>
  *
  * <p>If the port is missing, {@code NO_PORT} replaces {@code REGISTERED}. While the registry rejects a write or a
- * lease, {@code REFUSED} replaces any other state.
+ * lease, {@code REJECTED} replaces any other state.
  *
  * <p>This class is thread-safe. Listeners run on callback threads.
  */
@@ -163,7 +163,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 DiscoveryKeys.fencePrefix(keys.typePrefix(instance.service(), KeyType.INSTANCE)));
         this.metrics = RegistrationMetrics.start(metrics, instance.service());
         key.addListener(this::onKeyChange);
-        key.onRefusalChange(this::notifyListeners);
+        key.onRejectionChange(this::notifyListeners);
         this.sessionSubscription = session.addListener(new LeaseListener());
         this.monitor = isChecked
                 ? Optional.of(HealthMonitor.start(
@@ -237,8 +237,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         if (closed) {
             return RegistrationState.CLOSED;
         }
-        if (key.refusal().isPresent()) {
-            return RegistrationState.REFUSED;
+        if (key.rejection().isPresent()) {
+            return RegistrationState.REJECTED;
         }
         if (!isRegistered && key.state() != PersistentKeyState.PRESENT) {
             return wasRegistered ? RegistrationState.LOST : RegistrationState.PENDING;
@@ -259,7 +259,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             case NO_PORT, REGISTERED -> published.problem();
             case PENDING, LOST -> isIdTaken() ? "another program has this id" : unconfirmedMessage();
             case UNCERTAIN -> "the registry at " + access.endpoints() + " does not answer";
-            case REFUSED -> "the registry refuses it: " + key.refusal().orElse("it did so until now");
+            case REJECTED -> "the registry refuses it: " + key.rejection().orElse("it did so until now");
             case CLOSED -> "the registration is closed";
         };
     }
@@ -297,7 +297,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         if (state() == RegistrationState.NO_PORT) {
             return CompletableFuture.completedFuture(new DiscoveryException(Reason.NO_PORT, problem()));
         }
-        if (isIdTaken() && key.refusal().isEmpty()) {
+        if (isIdTaken() && key.rejection().isEmpty()) {
             return CompletableFuture.completedFuture(new DiscoveryException(Reason.ID_TAKEN, problem()));
         }
         return access.checkWrite(keyName, CHECK_TIMEOUT)
@@ -306,7 +306,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                                 ? known
                                 : new DiscoveryException(
                                         Reason.REGISTRY_UNREACHABLE,
-                                        key.refusal().isPresent() ? problem() : unconfirmedMessage()));
+                                        key.rejection().isPresent() ? problem() : unconfirmedMessage()));
     }
 
     /**
@@ -466,7 +466,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      */
     private void drain(DrainMode mode) {
         CompletableFuture<Long> written = key.whenPresent();
-        if (key.refusal().isEmpty()) {
+        if (key.rejection().isEmpty()) {
             Futures.awaitCompletion(written, DRAIN_WRITE_TIMEOUT.minus(CHECK_TIMEOUT));
         }
         String cause =
@@ -519,7 +519,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         void stateChanged(RegistrationState from, RegistrationState to) {
             meterOf(from).ifPresent(meter -> metrics.add(meter, service, -1));
             meterOf(to).ifPresent(meter -> metrics.add(meter, service, 1));
-            if (from == RegistrationState.LOST && to != RegistrationState.CLOSED && to != RegistrationState.REFUSED) {
+            if (from == RegistrationState.LOST && to != RegistrationState.CLOSED && to != RegistrationState.REJECTED) {
                 metrics.add(DiscoveryMeter.REREGISTRATIONS, service, 1);
             }
         }
@@ -530,7 +530,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 case REGISTERED -> Optional.of(DiscoveryMeter.REGISTERED);
                 case UNCERTAIN -> Optional.of(DiscoveryMeter.UNCERTAIN);
                 case LOST -> Optional.of(DiscoveryMeter.LOST);
-                case REFUSED -> Optional.of(DiscoveryMeter.REFUSED);
+                case REJECTED -> Optional.of(DiscoveryMeter.REJECTED);
                 case CLOSED -> Optional.empty();
             };
         }

@@ -17,7 +17,7 @@ public enum RegistrationState {
      * is full. Consumers see an older description of the instance, or no description. The write is retried
      * automatically.
      */
-    REFUSED,
+    REJECTED,
 
     /** The application has closed the registration. */
     CLOSED

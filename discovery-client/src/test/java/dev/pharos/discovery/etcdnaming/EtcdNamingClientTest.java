@@ -81,7 +81,7 @@ final class EtcdNamingClientTest {
     }
 
     @Test
-    void an_invalid_target_is_refused() {
+    void an_invalid_target_is_rejected() {
         assertThatThrownBy(() -> naming.service("orders/")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> naming.register("", "host:1", TTL)).isInstanceOf(IllegalArgumentException.class);
     }

@@ -195,9 +195,9 @@ final class GrpcDiscoveryTest {
         awaitAnswerFrom("broken", channel);
         awaitAnswerFrom("well", channel);
         broken.respondWith(io.grpc.Status.INVALID_ARGUMENT);
-        int refused = 0;
-        while (refused < 10) {
-            refused += fails(channel) ? 1 : 0;
+        int rejected = 0;
+        while (rejected < 10) {
+            rejected += fails(channel) ? 1 : 0;
         }
         broken.respondWith(io.grpc.Status.UNAVAILABLE);
         int failed = 0;
@@ -279,7 +279,7 @@ final class GrpcDiscoveryTest {
     }
 
     @Test
-    void the_policy_refuses_other_targets() {
+    void the_policy_rejects_other_targets() {
         ManagedChannel channel = channel(ManagedChannelBuilder.forTarget("dns:///127.0.0.1:1")
                 .defaultLoadBalancingPolicy(PharosLoadBalancerProvider.NAME));
         assertThatThrownBy(() -> TestGrpcServer.ask(channel)).hasMessageContaining("targets that begin with pharos:");

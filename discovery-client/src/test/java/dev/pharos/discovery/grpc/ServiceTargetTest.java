@@ -55,7 +55,7 @@ final class ServiceTargetTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"orders", "///", "//host", "///orders?", "///orders?zone", "///orders?=a"})
-    void an_invalid_target_is_refused(String text) {
+    void an_invalid_target_is_rejected(String text) {
         assertThatThrownBy(() -> target(text)).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -237,7 +237,7 @@ final class HealthMonitorTest {
     }
 
     @Test
-    void invalid_checks_are_refused() {
+    void invalid_checks_are_rejected() {
         HealthCheck check = HealthCheck.tcp("127.0.0.1", 1);
         assertThatThrownBy(() -> HealthMonitor.start(check, check)).hasMessageContaining("tcp 127.0.0.1:1");
         assertThatThrownBy(HealthMonitor::start).isInstanceOf(IllegalArgumentException.class);

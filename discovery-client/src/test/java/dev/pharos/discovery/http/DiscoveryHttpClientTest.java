@@ -177,7 +177,7 @@ final class DiscoveryHttpClientTest {
     }
 
     @Test
-    void a_url_with_a_port_is_refused() {
+    void a_url_with_a_port_is_rejected() {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create("http://orders:80/")).build();
         assertThatThrownBy(() -> body(http, request)).isInstanceOf(IllegalArgumentException.class);

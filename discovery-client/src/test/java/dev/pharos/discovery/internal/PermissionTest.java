@@ -111,7 +111,7 @@ final class PermissionTest {
                         .hasMessageContaining("waited 1 ms for orders/10.0.0.7:80 to be registered")
                         .hasMessageContaining("alice read and write the key discovery/orders/instances/10.0.0.7:80")
                         .hasMessageEndingWith("ROLE readwrite discovery/orders/instances/ --prefix");
-                Await.until(() -> registration.state() == RegistrationState.REFUSED);
+                Await.until(() -> registration.state() == RegistrationState.REJECTED);
                 assertThat(registration.problem()).contains("the registry refuses it", "permission denied");
                 assertThat(registration.toString()).contains("orders/10.0.0.7:80");
             }

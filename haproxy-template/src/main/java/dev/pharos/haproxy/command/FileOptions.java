@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.command;
 
-import dev.pharos.haproxy.files.StateFolder;
+import dev.pharos.haproxy.files.StateDirectory;
 import dev.pharos.haproxy.registry.RegistryCacheFiles;
 import dev.pharos.haproxy.render.InputFilter;
 import dev.pharos.haproxy.render.Template;
@@ -79,13 +79,13 @@ final class FileOptions {
         return given != null ? given : home != null ? home.resolve(inHome) : usual;
     }
 
-    StateFolder state() throws IOException {
-        return StateFolder.open(stateFolder(), generations);
+    StateDirectory state() throws IOException {
+        return StateDirectory.open(stateDirectory(), generations);
     }
 
     /** Returns the state for a command that makes no sense without an earlier run. */
-    StateFolder usedState() throws IOException {
-        StateFolder state = state();
+    StateDirectory usedState() throws IOException {
+        StateDirectory state = state();
         if (state.generationStore().all().isEmpty() && state.rejected().all().isEmpty()) {
             throw new IllegalStateException(
                     "there are no generations in " + state + "; give the --home of the running haproxy-template");
@@ -95,10 +95,10 @@ final class FileOptions {
 
     /** Returns the files with the last known state of the registry; they may not exist. */
     RegistryCacheFiles cacheFiles() {
-        return new RegistryCacheFiles(StateFolder.registry(stateFolder()));
+        return new RegistryCacheFiles(StateDirectory.registry(stateDirectory()));
     }
 
-    private Path stateFolder() {
+    private Path stateDirectory() {
         return place(state, "state", STATE);
     }
 

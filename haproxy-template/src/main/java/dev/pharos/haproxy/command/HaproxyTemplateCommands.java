@@ -12,7 +12,7 @@ import dev.pharos.haproxy.files.GenerationStore;
 import dev.pharos.haproxy.files.GenerationStore.Generation;
 import dev.pharos.haproxy.files.LineDiff;
 import dev.pharos.haproxy.files.ShellCommand.CommandResult;
-import dev.pharos.haproxy.files.StateFolder;
+import dev.pharos.haproxy.files.StateDirectory;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.registry.RegistrySource;
@@ -130,7 +130,7 @@ public final class HaproxyTemplateCommands {
                 CommandResult result =
                         preview.render(options.timeout).renderResult().judge(options.program.validator());
                 result.words().lines().forEach(out::println);
-                out.println(result.isAccepted() ? "accepted" : "refused");
+                out.println(result.isAccepted() ? "accepted" : "rejected");
                 return result.isAccepted() ? 0 : 1;
             }
         }
@@ -180,7 +180,7 @@ public final class HaproxyTemplateCommands {
          * HAProxy knows whether another program uses a port, so its report is read as well.
          */
         private Optional<String> conflict(Preview rendered) throws IOException {
-            String found = rendered.renderResult().refused().get(service);
+            String found = rendered.renderResult().rejected().get(service);
             return found != null
                     ? Optional.of(found)
                     : StatusReport.conflict(
@@ -204,7 +204,7 @@ public final class HaproxyTemplateCommands {
     private static final class GenerationsCommand extends Subcommand {
         @Override
         int run(PrintWriter out) throws Exception {
-            StateFolder state = options.files.usedState();
+            StateDirectory state = options.files.usedState();
             state.generationStore().all().forEach(one -> out.println(line(one)));
             if (!state.rejected().all().isEmpty()) {
                 out.println("refused:");
@@ -229,7 +229,7 @@ public final class HaproxyTemplateCommands {
 
         @Override
         int run(PrintWriter out) throws Exception {
-            StateFolder state = options.files.state();
+            StateDirectory state = options.files.state();
             Optional<Generation> wanted = find(state.generationStore());
             if (wanted.isEmpty()) {
                 out.println("there is no such generation; 'generations' lists them");
@@ -271,7 +271,7 @@ public final class HaproxyTemplateCommands {
 
         @Override
         int run(PrintWriter out) throws Exception {
-            StateFolder state = options.files.state();
+            StateDirectory state = options.files.state();
             Optional<String> report = AtomicFileWriter.read(state.status());
             if (report.isEmpty()) {
                 out.println("nothing has run with the state in " + state

@@ -7,7 +7,7 @@ import dev.pharos.haproxy.files.AtomicFileWriter;
 import dev.pharos.haproxy.files.LineDiff;
 import dev.pharos.haproxy.files.ShellCommand;
 import dev.pharos.haproxy.files.ShellCommand.CommandResult;
-import dev.pharos.haproxy.files.StateFolder;
+import dev.pharos.haproxy.files.StateDirectory;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.LiveRegistrySource;
 import dev.pharos.haproxy.runtime.SyncTarget;
@@ -123,7 +123,7 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
         rejectIf(
                 publishedName != null && (once || publishedName.isEmpty() || publishedName.contains("/")),
                 "--publish needs a name without a slash, such as lb-1, and can't be used with --once");
-        StateFolder state = options.files.state();
+        StateDirectory state = options.files.state();
         if (options.program.exec == null) {
             return follow(state);
         }
@@ -140,14 +140,14 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
     }
 
     /** Acquires the lock that prevents two programs from stopping each other's HAProxy. */
-    private static Closeable requireAlone(StateFolder state) throws IOException {
+    private static Closeable requireAlone(StateDirectory state) throws IOException {
         return state.tryLockForExec()
                 .orElseThrow(
                         () -> new IllegalStateException("another haproxy-template runs a HAProxy with the state in "
                                 + state + ", or is still ending; stop it first, or give this one another --home"));
     }
 
-    private int follow(StateFolder state) throws IOException, InterruptedException {
+    private int follow(StateDirectory state) throws IOException, InterruptedException {
         Debouncer debouncer = new Debouncer(quiet, max);
         SyncStatus syncStatus = new SyncStatus();
         try (Client client = options.connect();
@@ -173,7 +173,7 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
                         syncStatus.state(),
                         registry.age(),
                         Duration.between(start, now),
-                        findRefusal(registry.catalog(), publisher));
+                        findRejection(registry.catalog(), publisher));
             };
             PostSyncActions actions = new PostSyncActions(
                     state, reports, hook.isBlank() ? Optional.empty() : Optional.of(HookRunner.of(hook)));
@@ -234,12 +234,12 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
         }
     }
 
-    private static Optional<String> findRefusal(ServiceCatalog catalog, Optional<GenerationPublisher> publisher) {
-        return catalog.refusal()
+    private static Optional<String> findRejection(ServiceCatalog catalog, Optional<GenerationPublisher> publisher) {
+        return catalog.rejection()
                 .map(reason -> "the registry refuses to be read: " + reason)
-                .or(() -> catalog.sitesRefusal().map(reason -> "calls can't fail over to other sites: " + reason))
+                .or(() -> catalog.sitesRejection().map(reason -> "calls can't fail over to other sites: " + reason))
                 .or(() -> publisher
-                        .flatMap(GenerationPublisher::refusal)
+                        .flatMap(GenerationPublisher::rejection)
                         .map(reason -> "the registry refuses --publish: " + reason));
     }
 
@@ -256,7 +256,7 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
         private long knownGeneration;
         private boolean isSilent;
 
-        PostSyncActions(StateFolder state, Supplier<StatusReport> reports, Optional<HookRunner> hook) {
+        PostSyncActions(StateDirectory state, Supplier<StatusReport> reports, Optional<HookRunner> hook) {
             this.file = state.status();
             this.reports = reports;
             this.hook = hook;

@@ -112,11 +112,11 @@ public final class AtomicFileWriter {
             DurableFiles.rename(aside, place);
         } catch (ClosedByInterruptException stopped) {
             LOG.log(System.Logger.Level.DEBUG, "{0} is on disk a little later", place);
-        } catch (FileSystemException refused) {
+        } catch (FileSystemException rejected) {
             if (!Files.exists(place)) {
-                throw refused;
+                throw rejected;
             }
-            LOG.log(System.Logger.Level.DEBUG, "{0} is written over: {1}", place, refused.toString());
+            LOG.log(System.Logger.Level.DEBUG, "{0} is written over: {1}", place, rejected.toString());
             overwrite(place, file.text());
         }
     }

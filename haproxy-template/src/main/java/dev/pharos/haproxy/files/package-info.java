@@ -2,7 +2,7 @@
  * Validation, atomic replacement and history of files. {@code ConfigValidator} runs a check before a file is used,
  * {@code AtomicFileWriter} replaces files, {@code GenerationStore} keeps the last versions for a rollback.
  *
- * <p>Threads: one at a time; the lock of the {@code StateFolder} excludes other processes.
+ * <p>Threads: one at a time; the lock of the {@code StateDirectory} excludes other processes.
  */
 @NullMarked
 package dev.pharos.haproxy.files;

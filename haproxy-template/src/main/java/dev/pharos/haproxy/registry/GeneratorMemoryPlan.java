@@ -2,7 +2,7 @@ package dev.pharos.haproxy.registry;
 
 import dev.pharos.discovery.catalog.CatalogBudget;
 import dev.pharos.runtime.budget.HeapBudget;
-import dev.pharos.runtime.process.ProgramMetrics;
+import dev.pharos.runtime.process.ToolMetrics;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.Tenant;
 
@@ -40,7 +40,7 @@ public final class GeneratorMemoryPlan {
     }
 
     /** Declares the metrics of the plan. */
-    public void addTo(ProgramMetrics metrics) {
+    public void addTo(ToolMetrics metrics) {
         metrics.addMemory(budget);
         metrics.addTruncatedServices(registry::truncatedServices);
     }

@@ -42,13 +42,13 @@ public record InputFilter(Set<String> rawServices, List<String> rawKeyPrefixes) 
     private static final Pattern LINE_BREAKING = Pattern.compile("\\p{Cc}|\\\\(?!\")");
 
     /** Returns the part of the snapshot that templates may see. */
-    RegistrySnapshot apply(RegistrySnapshot snapshot, Refusals refusals) {
+    RegistrySnapshot apply(RegistrySnapshot snapshot, Rejections rejections) {
         SortedMap<String, ServiceSnapshot> services = new TreeMap<>();
         snapshot.services().forEach((name, service) -> {
             if (SettingTypes.isWord(name) && SafeNames.of(name).length() <= MAX_SERVICE_CHARS) {
-                services.put(name, check(name, service, reason -> refusals.add(name, reason)));
+                services.put(name, check(name, service, reason -> rejections.add(name, reason)));
             } else {
-                refusals.add(
+                rejections.add(
                         name,
                         "it is left out: its name must be one word of up to " + MAX_SERVICE_CHARS + " characters");
             }
@@ -68,7 +68,7 @@ public record InputFilter(Set<String> rawServices, List<String> rawKeyPrefixes) 
                     ? flaw(instance)
                     : Optional.of("a service may have " + MAX_INSTANCES + " instances");
             if (flaw.isPresent()) {
-                onIgnored.accept("the instance " + Refusals.show(instance.id()) + " is left out: " + flaw.get());
+                onIgnored.accept("the instance " + Rejections.show(instance.id()) + " is left out: " + flaw.get());
                 checked = checked.without(instance.id());
             } else {
                 count++;

@@ -27,7 +27,7 @@ final class PortConflicts {
     private final Map<Bind, String> unavailable;
     private final List<Bind> taken = new ArrayList<>();
     private final Map<String, List<Bind>> wanted = new TreeMap<>();
-    private final SortedMap<String, String> refused = new TreeMap<>();
+    private final SortedMap<String, String> rejected = new TreeMap<>();
     private Optional<String> ambiguity = Optional.empty();
 
     private PortConflicts(Map<Bind, String> unavailable) {
@@ -56,8 +56,8 @@ final class PortConflicts {
      * Returns the services that don't get their port, with the reasons. The first service that asked for a port keeps
      * it. Addresses of the configuration itself have priority over all services.
      */
-    SortedMap<String, String> refused() {
-        return refused;
+    SortedMap<String, String> rejected() {
+        return rejected;
     }
 
     /** Describes two sections that bind the same address if neither belongs to a service that could go without it. */
@@ -114,7 +114,7 @@ final class PortConflicts {
     private void checkBinds(String service) {
         for (Bind bind : wanted.getOrDefault(service, List.of())) {
             obstacle(bind)
-                    .ifPresent(reason -> refused.putIfAbsent(
+                    .ifPresent(reason -> rejected.putIfAbsent(
                             service, "it does not get its port %s: %s".formatted(bind.address(), reason)));
         }
         // Also if it has to wait: a later service would lose the port as soon as this one gets it.

@@ -29,7 +29,7 @@ final class RegistryFunctions {
     private final Map<String, Map<String, Object>> serviceModels = new HashMap<>();
     private final Set<String> wanted = new LinkedHashSet<>();
     private final Set<Template> companions = new LinkedHashSet<>();
-    private final SortedMap<String, String> refused = new TreeMap<>();
+    private final SortedMap<String, String> rejected = new TreeMap<>();
     private RegistrySnapshot snapshot = RegistrySnapshot.EMPTY;
     private @Nullable Template current;
 
@@ -44,7 +44,7 @@ final class RegistryFunctions {
         serviceModels.clear();
         wanted.clear();
         companions.clear();
-        refused.clear();
+        rejected.clear();
     }
 
     /** Sets the template that is rendered next. */
@@ -60,8 +60,8 @@ final class RegistryFunctions {
     }
 
     /** Returns the services that don't get everything they ask for, with the reasons. */
-    SortedMap<String, String> refused() {
-        return refused;
+    SortedMap<String, String> rejected() {
+        return rejected;
     }
 
     /** Returns the prefixes of keys that templates have read, but that the snapshot doesn't cover. */
@@ -133,7 +133,7 @@ final class RegistryFunctions {
 
     List<Map<String, Object>> routes(TemplateArguments given) {
         Routes routes = Routes.of(snapshot);
-        refused.putAll(routes.refused());
+        rejected.putAll(routes.rejected());
         return routes.lines();
     }
 

@@ -17,16 +17,16 @@ import java.util.TreeMap;
  * @param files the files in the order of the templates, followed by those from {@code renderFile}; empty while keys are
  *     missing
  * @param wanted the prefixes of keys that the templates read, but that the snapshot doesn't cover
- * @param refused for each service that doesn't get everything, what it asked for and why it doesn't get it
+ * @param rejected for each service that doesn't get everything, what it asked for and why it doesn't get it
  * @param ambiguity describes two sections of HAProxy's configuration that bind the same address; if present, the files
  *     must not be used
  */
 public record RenderResult(
-        List<TextFile> files, Set<String> wanted, SortedMap<String, String> refused, Optional<String> ambiguity) {
+        List<TextFile> files, Set<String> wanted, SortedMap<String, String> rejected, Optional<String> ambiguity) {
     public RenderResult {
         files = List.copyOf(files);
         wanted = Set.copyOf(wanted);
-        refused = Collections.unmodifiableSortedMap(new TreeMap<>(refused));
+        rejected = Collections.unmodifiableSortedMap(new TreeMap<>(rejected));
     }
 
     /** Returns a result without files. Render again with a snapshot that covers these prefixes. */
@@ -44,7 +44,7 @@ public record RenderResult(
     }
 
     /** Returns a copy with further refusals, and with the result of the search for port conflicts. */
-    RenderResult with(Refusals more, Optional<String> ambiguous) {
-        return new RenderResult(files, wanted, more.addAll(refused).toMap(), ambiguous);
+    RenderResult with(Rejections more, Optional<String> ambiguous) {
+        return new RenderResult(files, wanted, more.addAll(rejected).toMap(), ambiguous);
     }
 }

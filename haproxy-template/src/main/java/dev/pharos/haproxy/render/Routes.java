@@ -29,7 +29,7 @@ final class Routes {
     private final NavigableMap<String, String> holders = new TreeMap<>();
 
     private final Map<String, String> routes = new HashMap<>();
-    private final Refusals refused = new Refusals();
+    private final Rejections rejected = new Rejections();
 
     private Routes(RegistrySnapshot snapshot) {
         this.snapshot = snapshot;
@@ -78,13 +78,13 @@ final class Routes {
             holders.put(prefix, service);
         }
         if (isUsed && holder.isPresent()) {
-            refuse(service, prefix, holder.get());
-            refused.add(service, "to allow it, give %s the setting share-with=%s".formatted(holder.get(), service));
+            reject(service, prefix, holder.get());
+            rejected.add(service, "to allow it, give %s the setting share-with=%s".formatted(holder.get(), service));
         } else if (isUsed) {
             routes.put(prefix, service);
             holders.subMap(prefix, prefix + Character.MAX_VALUE).forEach((below, earlier) -> {
                 if (routes.containsKey(below) && !isSharing(service, earlier)) {
-                    refuse(service, below, earlier);
+                    reject(service, below, earlier);
                 }
             });
         }
@@ -106,8 +106,8 @@ final class Routes {
         return holder.equals(service) || SettingTypes.items(guests).contains(service);
     }
 
-    private void refuse(String service, String prefix, String holder) {
-        refused.add(service, "it does not get requests for %s: %s had that first".formatted(prefix, holder));
+    private void reject(String service, String prefix, String holder) {
+        rejected.add(service, "it does not get requests for %s: %s had that first".formatted(prefix, holder));
     }
 
     /**
@@ -124,7 +124,7 @@ final class Routes {
     }
 
     /** Returns the services that don't get some of their requests, with the reasons. */
-    SortedMap<String, String> refused() {
-        return refused.toMap();
+    SortedMap<String, String> rejected() {
+        return rejected.toMap();
     }
 }

@@ -97,20 +97,20 @@ public final class TemplateRenderer {
             files.forget();
             engine = build();
         }
-        Refusals refusals = new Refusals();
-        RegistrySnapshot snapshot = filter.apply(unchecked, refusals);
+        Rejections rejections = new Rejections();
+        RegistrySnapshot snapshot = filter.apply(unchecked, rejections);
         RenderResult renderResult = renderAll(snapshot);
         RegistrySnapshot left = snapshot;
-        SortedMap<String, String> refused = new TreeMap<>();
+        SortedMap<String, String> rejected = new TreeMap<>();
         // This ends, because each iteration takes the port from at least one service that still had one.
         while (renderResult.isComplete()) {
             String config = renderResult.files().get(0).text();
             PortConflicts conflicts = PortConflicts.find(config, left, unavailable);
-            if (conflicts.refused().isEmpty()) {
-                return renderResult.with(refusals.addAll(refused), conflicts.ambiguity());
+            if (conflicts.rejected().isEmpty()) {
+                return renderResult.with(rejections.addAll(rejected), conflicts.ambiguity());
             }
-            refused.putAll(conflicts.refused());
-            left = snapshot.withoutPorts(refused.keySet());
+            rejected.putAll(conflicts.rejected());
+            left = snapshot.withoutPorts(rejected.keySet());
             renderResult = renderAll(left);
         }
         return renderResult;
@@ -136,7 +136,7 @@ public final class TemplateRenderer {
             }
         }
         return functions.wanted().isEmpty()
-                ? new RenderResult(List.copyOf(texts.values()), Set.of(), functions.refused(), Optional.empty())
+                ? new RenderResult(List.copyOf(texts.values()), Set.of(), functions.rejected(), Optional.empty())
                 : RenderResult.incomplete(functions.wanted());
     }
 

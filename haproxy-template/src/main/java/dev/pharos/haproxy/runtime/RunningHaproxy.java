@@ -149,8 +149,8 @@ public final class RunningHaproxy implements SyncTarget {
         try {
             List<String> troubles = reload(HaproxyConfig.of(plan.wanted()));
             return new ApplyResult(Method.RELOADED, 0, reasons, troubles, since(start));
-        } catch (IOException refused) {
-            return new ApplyResult(Method.FAILED, 0, reasons, List.of(reason(refused)), since(start));
+        } catch (IOException rejected) {
+            return new ApplyResult(Method.FAILED, 0, reasons, List.of(reason(rejected)), since(start));
         }
     }
 

@@ -12,7 +12,7 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.haproxy.files.GenerationStore;
 import dev.pharos.haproxy.files.GenerationStore.Generation;
-import dev.pharos.haproxy.files.StateFolder;
+import dev.pharos.haproxy.files.StateDirectory;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.session.PersistentKey;
@@ -59,7 +59,7 @@ public final class GenerationPublisher implements AutoCloseable {
     private static final int MAX_VALUE_BYTES = 1 << 20;
 
     private final String prefix;
-    private final StateFolder state;
+    private final StateDirectory state;
     private final Runnable onChange;
     private final Session session;
     private final PrefixCache requests;
@@ -75,7 +75,7 @@ public final class GenerationPublisher implements AutoCloseable {
      *
      * @param onChange called after a request has pinned or unpinned a generation, or the refusal has changed
      */
-    public GenerationPublisher(Client client, String folder, String name, StateFolder state, Runnable onChange) {
+    public GenerationPublisher(Client client, String folder, String name, StateDirectory state, Runnable onChange) {
         this.prefix = "pharos.haproxy/" + folder + "/" + name + "/";
         this.state = state;
         this.onChange = onChange;
@@ -102,12 +102,12 @@ public final class GenerationPublisher implements AutoCloseable {
                 throw new IOException("it must be 'resume', or 'rollback' with a generation that is still kept");
             }
             LOG.log(System.Logger.Level.INFO, "carrying out the request from the registry: {0}", text);
-        } catch (IOException refused) {
+        } catch (IOException rejected) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "ignored the request \"{0}\" from the registry: {1}",
                     shorten(text),
-                    refused.getMessage());
+                    rejected.getMessage());
         }
         // If this fails, the key stays until it is overwritten or its lease ends.
         Txn delete = Txn.when(Compare.unchanged(request)).then(Delete.key(request.key()));
@@ -136,8 +136,8 @@ public final class GenerationPublisher implements AutoCloseable {
     }
 
     /** Returns why the registry refuses what this publishes. Thread-safe. */
-    public Optional<String> refusal() {
-        return requests.refusal().or(() -> Optional.ofNullable(statusKey).flatMap(PersistentKey::refusal));
+    public Optional<String> rejection() {
+        return requests.rejection().or(() -> Optional.ofNullable(statusKey).flatMap(PersistentKey::rejection));
     }
 
     private Published publish(Generation generation) {
@@ -183,7 +183,7 @@ public final class GenerationPublisher implements AutoCloseable {
         if (key == null) {
             PersistentKey first = PersistentKey.start(session, prefix + "status", current);
             statusKey = first;
-            first.onRefusalChange(onChange);
+            first.onRejectionChange(onChange);
         } else if (!current.equals(status)) {
             key.update(current);
         }

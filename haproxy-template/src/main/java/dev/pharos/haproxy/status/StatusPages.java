@@ -3,7 +3,7 @@ package dev.pharos.haproxy.status;
 import dev.pharos.haproxy.sync.SyncStatus.LastChange;
 import dev.pharos.runtime.http.HttpService;
 import dev.pharos.runtime.http.HttpService.Reply;
-import dev.pharos.runtime.process.ProgramMetrics;
+import dev.pharos.runtime.process.ToolMetrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
@@ -14,10 +14,10 @@ import java.util.function.ToDoubleFunction;
 /** {@code /status} has a report in JSON, {@code /metrics} has metrics for Prometheus. */
 public final class StatusPages {
     private final Supplier<StatusReport> reports;
-    private final ProgramMetrics metrics;
+    private final ToolMetrics metrics;
 
     /** @param reports supplies the current report; it is called on the server's thread */
-    public StatusPages(Supplier<StatusReport> reports, ProgramMetrics metrics) {
+    public StatusPages(Supplier<StatusReport> reports, ToolMetrics metrics) {
         this.reports = reports;
         this.metrics = metrics;
         add("well", "1 if everything in the registry is in effect.", report -> report.isHealthy() ? 1 : 0);

@@ -21,9 +21,10 @@ import java.util.Optional;
  * @param at the time of the report
  * @param registryAge how old the known state of the registry is at most
  * @param runsFor the time since the program was started, which may be shorter
- * @param refusal what the registry refuses this program, and why
+ * @param rejection what the registry refuses this program, and why
  */
-public record StatusReport(Instant at, State state, Duration registryAge, Duration runsFor, Optional<String> refusal) {
+public record StatusReport(
+        Instant at, State state, Duration registryAge, Duration runsFor, Optional<String> rejection) {
     private static final Gson JSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
 
@@ -42,7 +43,7 @@ public record StatusReport(Instant at, State state, Duration registryAge, Durati
 
     private Optional<Problem> currentProblem() {
         return state.trouble()
-                .or(() -> refusal.map(reason -> new Problem(at, reason)))
+                .or(() -> rejection.map(reason -> new Problem(at, reason)))
                 .or(this::silence);
     }
 

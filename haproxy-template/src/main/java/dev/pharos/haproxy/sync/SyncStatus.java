@@ -2,7 +2,7 @@ package dev.pharos.haproxy.sync;
 
 import com.codahale.metrics.Counter;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.pharos.runtime.process.ProgramMetrics;
+import dev.pharos.runtime.process.ToolMetrics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import java.util.function.Function;
 
 /** The status of the synchronization: counters, the last change, and current problems. Thread-safe. */
 public final class SyncStatus {
-    private final ProgramMetrics metrics = new ProgramMetrics("haproxy_template_");
+    private final ToolMetrics metrics = new ToolMetrics("haproxy_template_");
     private final Function<String, Counter> counters =
             metrics.counters("events_total", "Rounds, by what happened in them.", "event");
     private volatile int preserved;
@@ -52,7 +52,7 @@ public final class SyncStatus {
         COMMANDS,
         RELOADED,
         /** The check or the program itself rejected the files. */
-        REFUSED,
+        REJECTED,
         /** A template, the disk or the program failed. */
         FAILED,
         /** The running program didn't match its configuration. */
@@ -87,7 +87,7 @@ public final class SyncStatus {
     }
 
     /** Returns the metrics of the program, which have the counters of the events. */
-    public ProgramMetrics metrics() {
+    public ToolMetrics metrics() {
         return metrics;
     }
 

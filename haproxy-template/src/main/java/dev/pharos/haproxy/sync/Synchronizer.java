@@ -6,11 +6,11 @@ import dev.pharos.haproxy.files.AtomicFileWriter;
 import dev.pharos.haproxy.files.ConfigValidator;
 import dev.pharos.haproxy.files.GenerationStore;
 import dev.pharos.haproxy.files.GenerationStore.Generation;
-import dev.pharos.haproxy.files.StateFolder;
+import dev.pharos.haproxy.files.StateDirectory;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.registry.RegistrySource;
-import dev.pharos.haproxy.render.Refusals;
+import dev.pharos.haproxy.render.Rejections;
 import dev.pharos.haproxy.render.RenderResult;
 import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.render.TemplateRenderer.TemplateException;
@@ -64,7 +64,7 @@ public final class Synchronizer {
 
     private final RegistrySource source;
     private final SyncPipeline pipeline;
-    private final StateFolder state;
+    private final StateDirectory state;
     private final SyncStatus status;
     private final ServiceQuarantine quarantine = new ServiceQuarantine();
     private final ValidConfigFinder finder;
@@ -91,7 +91,7 @@ public final class Synchronizer {
         FAILED
     }
 
-    public Synchronizer(RegistrySource source, SyncPipeline pipeline, StateFolder state, SyncStatus status) {
+    public Synchronizer(RegistrySource source, SyncPipeline pipeline, StateDirectory state, SyncStatus status) {
         this.source = source;
         this.pipeline = pipeline;
         this.state = state;
@@ -192,15 +192,15 @@ public final class Synchronizer {
     }
 
     private void accept(RegistrySnapshot active, RenderResult rendered) {
-        Refusals refusals = new Refusals().addAll(quarantine.held()).addAll(rendered.refused());
-        malformedKeys.stream().sorted(Comparator.comparing(ParsedKey::id)).forEach(refusals::add);
+        Rejections rejections = new Rejections().addAll(quarantine.held()).addAll(rendered.rejected());
+        malformedKeys.stream().sorted(Comparator.comparing(ParsedKey::id)).forEach(rejections::add);
         active.services().forEach((name, service) -> {
             if (service.isTruncated()) {
-                refusals.add(name, "some of its records are ignored: they exceed its share of the memory");
+                rejections.add(name, "some of its records are ignored: they exceed its share of the memory");
             }
         });
         status.held(quarantine.held().keySet());
-        status.conflicts(refusals.toMap())
+        status.conflicts(rejections.toMap())
                 .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, "a service does without: {0}", conflict));
         quarantine.accept(active);
         source.onApplied(active);
@@ -322,13 +322,13 @@ public final class Synchronizer {
                 + " which 'ss -ltnp' shows, or choose another one"));
         reasons.addAll(result.troubles());
         return reportFailure(
-                isRunning ? Event.REFUSED : Event.FAILED,
+                isRunning ? Event.REJECTED : Event.FAILED,
                 (isRunning ? "the program goes on as before: " : "the program does not run: ")
                         + String.join("; ", reasons));
     }
 
     private void reject(RegistrySnapshot snapshot, ConfigRejectedException rejection) {
-        status.count(Event.REFUSED);
+        status.count(Event.REJECTED);
         String output = String.valueOf(rejection.getMessage());
         if (logIfNew("nothing changes, for the check does not accept the new files: " + output)) {
             finder.storeRejected(snapshot.revision(), output, rejection.files);

@@ -160,8 +160,8 @@ final class UnavailablePorts {
             probe.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             probe.bind(new InetSocketAddress(host, port));
             return Optional.empty();
-        } catch (IOException | IllegalArgumentException | UnsupportedOperationException refused) {
-            return Optional.of("HAProxy cannot listen there (%s)".formatted(refused.getMessage()));
+        } catch (IOException | IllegalArgumentException | UnsupportedOperationException rejected) {
+            return Optional.of("HAProxy cannot listen there (%s)".formatted(rejected.getMessage()));
         }
     }
 }

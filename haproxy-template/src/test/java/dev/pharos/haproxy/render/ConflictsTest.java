@@ -57,7 +57,7 @@ final class ConflictsTest {
         assertThat(text(renderResult))
                 .contains("bind 10.0.0.1:9000", "backend a")
                 .doesNotContain("bind :9000");
-        assertThat(renderResult.refused())
+        assertThat(renderResult.rejected())
                 .containsExactly(Map.entry("a", "it does not get its port :9000: frontend b had 10.0.0.1:9000 first"));
 
         RenderResult otherwise = renderer().render(snapshot.withClaims(List.of(new Claim("a", Kind.PORT, "9000"))));
@@ -69,8 +69,8 @@ final class ConflictsTest {
         RegistrySnapshot snapshot =
                 with(with(RegistrySnapshot.EMPTY, "a", "port", "8404"), "b", "port", "127.0.0.1:9999");
         RenderResult renderResult = renderer("socket", "ipv4@127.0.0.1:9999").render(snapshot);
-        assertThat(renderResult.refused().get("a")).endsWith("frontend stats had 127.0.0.1:8404 first");
-        assertThat(renderResult.refused().get("b")).endsWith("global had ipv4@127.0.0.1:9999 first");
+        assertThat(renderResult.rejected().get("a")).endsWith("frontend stats had 127.0.0.1:8404 first");
+        assertThat(renderResult.rejected().get("b")).endsWith("global had ipv4@127.0.0.1:9999 first");
     }
 
     @Test
@@ -107,7 +107,7 @@ final class ConflictsTest {
                 with(with(with(RegistrySnapshot.EMPTY, "a", "port", "9000"), "b", "port", "9000"), "c", "port", "80");
         RenderResult renderResult = renderer.render(snapshot.withClaims(List.of(new Claim("b", Kind.PORT, "9000"))));
         assertThat(renderResult.ambiguity()).isEmpty();
-        assertThat(renderResult.refused())
+        assertThat(renderResult.rejected())
                 .containsExactly(
                         Map.entry("a", "it does not get its port :9000: frontend b-in had :9000 first"),
                         Map.entry("c", "it does not get its port :80: frontend main had :80 first"));
@@ -120,11 +120,11 @@ final class ConflictsTest {
         Bind bind = HaproxyConfig.of("frontend x\n  bind :9000\n").binds().get(0);
         renderer.setUnavailablePorts(Map.of(bind, "in use"));
         assertThat(renderer.render(with(RegistrySnapshot.EMPTY, "a", "port", "9000"))
-                        .refused())
+                        .rejected())
                 .containsExactly(Map.entry("a", "it does not get its port :9000: in use"));
         renderer.setUnavailablePorts(Map.of());
         assertThat(renderer.render(with(RegistrySnapshot.EMPTY, "a", "port", "9000"))
-                        .refused())
+                        .rejected())
                 .isEmpty();
     }
 
@@ -173,7 +173,7 @@ final class ConflictsTest {
     void a_new_name_takes_no_host_and_learns_what_it_does_not_get() {
         RenderResult result = renderer().render(later(later(RegistrySnapshot.EMPTY, "a", "hosts", "api.org"), "api"));
         assertThat(result.files().get(1).text()).contains("api.org/ a\n");
-        assertThat(result.refused())
+        assertThat(result.rejected())
                 .containsExactly(Map.entry("api", "it does not get requests for api.org/: a had that first"));
     }
 
@@ -189,14 +189,14 @@ final class ConflictsTest {
         for (String service : List.of("a 127.0.0.1:90", "b 127.0.0.2:90", "c [::1]:90", "d [::1]:80")) {
             snapshot = later(snapshot, service.substring(0, 1), "port", service.substring(2));
         }
-        assertThat(renderer().render(snapshot).refused()).containsOnlyKeys("c", "d");
+        assertThat(renderer().render(snapshot).rejected()).containsOnlyKeys("c", "d");
     }
 
     @Test
     void an_ignored_setting_shows_its_value_unless_that_may_be_a_secret() {
         RegistrySnapshot snapshot = later(
                 RegistrySnapshot.EMPTY, "a", "mode", "htp\n", "hosts", "ok,*.org", "backend-lines", "pw", "x", "pw!");
-        assertThat(renderer().render(snapshot).refused().get("a"))
+        assertThat(renderer().render(snapshot).rejected().get("a"))
                 .contains("not \"htp?\"", "\"*.org\"", "--allow-raw-settings a,")
                 .doesNotContain("pw");
     }
@@ -209,7 +209,7 @@ final class ConflictsTest {
                                 "b",
                                 "port",
                                 "127.0.0.1:80"))
-                        .refused())
+                        .rejected())
                 .containsOnlyKeys("a", "b");
     }
 
@@ -227,12 +227,12 @@ final class ConflictsTest {
         RenderResult renderResult = renderer.render(snapshot);
         assertThat(renderResult.files().get(1).text())
                 .isEqualTo("a.example/ a\napi/ api\napi. api\nwww.example/ b\nb.example/x b\n");
-        assertThat(renderResult.refused())
+        assertThat(renderResult.rejected())
                 .containsExactly(Map.entry(
                         "a",
                         "it does not get requests for www.example/: b had that first;"
                                 + " to allow it, give b the setting share-with=a"));
         renderer.render(RegistrySnapshot.EMPTY);
-        assertThat(renderResult.refused()).as("after another rendering").isNotEmpty();
+        assertThat(renderResult.rejected()).as("after another rendering").isNotEmpty();
     }
 }

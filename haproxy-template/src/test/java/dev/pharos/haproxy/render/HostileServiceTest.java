@@ -133,7 +133,7 @@ final class HostileServiceTest {
         RenderResult result = assertHarmless(
                 "orders",
                 members(instance("orders", "a", 1)).with(settings("check", "http", setting, value + PROGRAM)));
-        assertThat(result.refused().get("orders")).startsWith("the setting " + setting + " is ignored");
+        assertThat(result.rejected().get("orders")).startsWith("the setting " + setting + " is ignored");
     }
 
     @Test
@@ -142,7 +142,7 @@ final class HostileServiceTest {
         for (String id : IDS.split("\\|", -1)) {
             orders = orders.with(instance("orders", id, 1));
         }
-        assertThat(assertHarmless("orders", orders).refused()).isEmpty();
+        assertThat(assertHarmless("orders", orders).rejected()).isEmpty();
     }
 
     @ParameterizedTest
@@ -162,7 +162,7 @@ final class HostileServiceTest {
         RenderResult result = renderer(Map.of()).render(RegistrySnapshot.EMPTY.with("orders", orders));
         assertThat(result.files().get(0).text().lines().filter(line -> line.contains(" weight 16 ")))
                 .hasSize(4000);
-        assertThat(result.refused().get("orders")).endsWith("a service may have 4000 instances");
+        assertThat(result.rejected().get("orders")).endsWith("a service may have 4000 instances");
     }
 
     private TemplateRenderer renderer(Map<String, String> more) {
@@ -207,7 +207,7 @@ final class HostileServiceTest {
         for (String request : REQUESTS) {
             assertThat(serviceOf(after, request)).as("%s: %s", label, request).isEqualTo(serviceOf(before, request));
         }
-        assertThat(after.refused()).doesNotContainKeys("shop", "payments", "db");
+        assertThat(after.rejected()).doesNotContainKeys("shop", "payments", "db");
         return after;
     }
 

@@ -116,7 +116,7 @@ final class TemplateRendererTest {
                 + " {{ i.id }} <{{ i.zone }}{{ i.version }}> {{ i.tags }} {{ i.meta }}{% endfor %}{% endfor %}";
         RenderResult result = renderer(template).render(snapshot);
         assertThat(result.files().get(0).text()).isEqualTo("{team=blue} _a_0ab <> [ok] {a=b}");
-        assertThat(result.refused()).containsOnlyKeys("s", "_s_0at");
+        assertThat(result.rejected()).containsOnlyKeys("s", "_s_0at");
     }
 
     @Test

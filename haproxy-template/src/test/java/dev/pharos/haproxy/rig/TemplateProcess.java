@@ -149,8 +149,8 @@ public final class TemplateProcess implements AutoCloseable {
         for (int each = 0; each < 12; each++) {
             try (TestHttpClient client = new TestHttpClient(port, service)) {
                 names.add(client.get("/"));
-            } catch (IOException refused) {
-                names.add(refused.getMessage());
+            } catch (IOException rejected) {
+                names.add(rejected.getMessage());
             }
         }
         return names;

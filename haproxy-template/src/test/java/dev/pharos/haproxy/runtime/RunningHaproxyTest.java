@@ -179,7 +179,7 @@ final class RunningHaproxyTest {
     }
 
     @Test
-    void a_refused_command_leads_to_one_reload_that_repairs() throws Exception {
+    void a_rejected_command_leads_to_one_reload_that_repairs() throws Exception {
         HaproxyWorker worker = HaproxyWorker.at(ControlSocket.ofWorker(haproxy.stats()));
         worker.ask(List.of(RuntimeCommand.ask("add server app/b 127.0.0.1:1")));
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.haproxy.files.ConfigValidator;
-import dev.pharos.haproxy.files.StateFolder;
+import dev.pharos.haproxy.files.StateDirectory;
 import dev.pharos.haproxy.registry.Claim;
 import dev.pharos.haproxy.registry.Claim.Kind;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
@@ -68,7 +68,7 @@ final class SynchronizerTest {
         ReloadRateLimiter budget = new ReloadRateLimiter(reloads, Duration.ofDays(1), Duration.ZERO, System.nanoTime());
         CommandTarget target = new CommandTarget("! grep -q 203.0.113. '" + folder.resolve("haproxy.cfg") + "'");
         SyncPipeline pipeline = new SyncPipeline(renderer, new ConfigValidator("! grep :666 {file}"), target, budget);
-        return new Synchronizer(source, pipeline, StateFolder.open(folder.resolve("state"), 10), status);
+        return new Synchronizer(source, pipeline, StateDirectory.open(folder.resolve("state"), 10), status);
     }
 
     private String config() throws IOException {
@@ -91,7 +91,7 @@ final class SynchronizerTest {
     }
 
     @Test
-    void a_service_whose_instances_are_refused_keeps_its_last_state_alone() throws Exception {
+    void a_service_whose_instances_are_rejected_keeps_its_last_state_alone() throws Exception {
         move("a", 1001);
         move("b", 2001);
         Synchronizer synchronizer = synchronizer("pharos:haproxy.cfg", 10);

@@ -54,7 +54,7 @@ final class SoakTest {
     private record Sizes(long disk, long heap) {}
 
     @Test
-    void no_write_is_refused_and_disk_and_memory_level_off() throws Exception {
+    void no_write_is_rejected_and_disk_and_memory_level_off() throws Exception {
         RealHaproxy.program();
         Path data = folder.resolve("data");
         List<Sizes> sizes = new ArrayList<>();

@@ -148,7 +148,7 @@ final class TenantsTest {
     }
 
     @Test
-    void a_registry_that_refuses_the_published_generations_shows_in_the_status(@TempDir Path own) throws Exception {
+    void a_registry_that_rejects_the_published_generations_shows_in_the_status(@TempDir Path own) throws Exception {
         RealHaproxy.program();
         try (LocalCluster full = LocalCluster.start(own.resolve("server"), "--quota-backend-bytes=1");
                 TemplateProcess proxy = TemplateProcess.start(own.resolve("home"), full.endpoint(), "--publish=lb-1")) {

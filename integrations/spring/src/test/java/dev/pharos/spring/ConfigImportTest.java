@@ -187,7 +187,7 @@ class ConfigImportTest extends ApplicationFixture {
 
     @Test
     @Tag("long")
-    void a_start_uses_the_last_good_copy_if_the_cluster_is_away_or_has_what_was_refused(
+    void a_start_uses_the_last_good_copy_if_the_cluster_is_away_or_has_what_was_rejected(
             @TempDir Path cache, CapturedOutput output) throws Exception {
         String[] properties = {IMPORT, "pharos.config.cache-dir=" + cache, "pharos.call-timeout=1s"};
         client.kv().put("config/orders/shop/days", "5");
@@ -208,7 +208,7 @@ class ConfigImportTest extends ApplicationFixture {
 
     @Test
     @Tag("long")
-    void encrypted_values_follow_and_one_that_cannot_be_decrypted_is_refused() {
+    void encrypted_values_follow_and_one_that_cannot_be_decrypted_is_rejected() {
         TextEncryptor cipher = new EncryptorFactory().create("the key");
         client.kv().put("config/orders/greeting", "{cipher}" + cipher.encrypt("first"));
         ApplicationContext application = start(TypedBeans.class, IMPORT, "encrypt.key=the key");

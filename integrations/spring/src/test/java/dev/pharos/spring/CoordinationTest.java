@@ -192,7 +192,7 @@ class CoordinationTest extends ApplicationFixture {
     }
 
     @Test
-    void a_method_that_returns_before_its_work_is_refused_at_the_start() {
+    void a_method_that_returns_before_its_work_is_rejected_at_the_start() {
         assertThatThrownBy(() -> start(Reactive.class)).hasMessageContainingAll("Reactive.run", "acquireAsync");
     }
 
@@ -273,7 +273,7 @@ class CoordinationTest extends ApplicationFixture {
     }
 
     @Test
-    void a_stop_refuses_new_locks_but_not_those_that_running_work_needs() throws InterruptedException {
+    void a_stop_rejects_new_locks_but_not_those_that_running_work_needs() throws InterruptedException {
         ConfigurableApplicationContext application = start(Jobs.class);
         Jobs jobs = application.getBean(Jobs.class);
         Thread stopping = new Thread(application::close);

@@ -302,11 +302,11 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
                 if (!backend.isInUse()) {
                     DurableDirectories.remove(backend.folder());
                 }
-            } catch (UncheckedIOException refused) {
+            } catch (UncheckedIOException rejected) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "deleting the replaced store in " + backend.folder() + " failed; the next start deletes it",
-                        refused);
+                        rejected);
             } catch (InterruptedException interruption) {
                 Thread.currentThread().interrupt();
             }
@@ -359,9 +359,9 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
                 Backend backend, StoreOptions options, LeaseStore leases, ResponseHeaderFactory headerFactory) {
             try {
                 return read(backend, options, leases, headerFactory);
-            } catch (RuntimeException refused) {
+            } catch (RuntimeException rejected) {
                 backend.close();
-                throw refused;
+                throw rejected;
             }
         }
 

@@ -50,9 +50,9 @@ public final class Backend implements RowReader, AutoCloseable {
         RocksOptions rocksOptions = new RocksOptions(options);
         try {
             return new Backend(folder, rocksOptions, RocksDatabase.open(folder, rocksOptions));
-        } catch (BackendException refused) {
+        } catch (BackendException rejected) {
             rocksOptions.close();
-            throw refused;
+            throw rejected;
         }
     }
 

@@ -56,9 +56,9 @@ final class RocksDatabase {
         RocksDatabase opened = open(folder, rocksOptions, RocksDB::open);
         try {
             opened.checkFormat(folder, true);
-        } catch (BackendException refused) {
+        } catch (BackendException rejected) {
             opened.close();
-            throw refused;
+            throw rejected;
         }
         return opened;
     }

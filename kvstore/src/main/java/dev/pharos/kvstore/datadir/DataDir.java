@@ -103,8 +103,8 @@ public final class DataDir {
         return stores().ofSnapshot(index);
     }
 
-    private StoreFolders stores() {
-        return new StoreFolders(member());
+    private StoreDirectories stores() {
+        return new StoreDirectories(member());
     }
 
     /** Returns the path of the database file that another member sends with its snapshot. */
@@ -223,9 +223,9 @@ public final class DataDir {
             markFormat();
             stores().removeOthers();
             return lock;
-        } catch (RuntimeException refused) {
+        } catch (RuntimeException rejected) {
             lock.close();
-            throw refused;
+            throw rejected;
         }
     }
 
@@ -361,7 +361,7 @@ public final class DataDir {
      * The stores in a data directory. The first one is named {@code kv}. A store from a snapshot is named after the
      * snapshot's index, and gets this name when it is complete. The newest one is used; all others can be deleted.
      */
-    record StoreFolders(Path member) {
+    record StoreDirectories(Path member) {
         private static final String FIRST = "kv";
         private static final Pattern OF_SNAPSHOT = Pattern.compile("kv-[0-9a-f]{16}");
 
@@ -369,7 +369,7 @@ public final class DataDir {
         Path current() {
             return all().stream()
                     .filter(folder -> OF_SNAPSHOT.matcher(name(folder)).matches())
-                    .max(Comparator.comparing(StoreFolders::name))
+                    .max(Comparator.comparing(StoreDirectories::name))
                     .orElse(member.resolve(FIRST));
         }
 

@@ -58,7 +58,7 @@ public final class DurableDirectories {
                     channel.force(true);
                 }
             }
-            DurableFiles.syncFolder(to);
+            DurableFiles.syncDirectory(to);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

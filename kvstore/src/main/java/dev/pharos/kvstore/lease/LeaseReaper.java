@@ -242,8 +242,8 @@ public final class LeaseReaper {
             CompletionStage<?> proposed;
             try {
                 proposed = proposals.checkpoint(part.due(), part.term());
-            } catch (RuntimeException refused) {
-                proposed = CompletableFuture.failedFuture(refused);
+            } catch (RuntimeException rejected) {
+                proposed = CompletableFuture.failedFuture(rejected);
             }
             proposed.whenComplete((done, failure) ->
                     continueFrom(failure == null ? part.nextPosition() : LeaseStore.DueCheckpoints.END));

@@ -69,8 +69,8 @@ public final class LeaseRenewals {
         CompletionStage<?> proposed;
         try {
             proposed = proposals.checkpoint(List.of(new RemainingTtl(id, 0)), term);
-        } catch (RuntimeException refused) {
-            proposed = CompletableFuture.failedFuture(refused);
+        } catch (RuntimeException rejected) {
+            proposed = CompletableFuture.failedFuture(rejected);
         }
         proposed.whenComplete((done, failure) -> {
             clearing.remove(id, own);

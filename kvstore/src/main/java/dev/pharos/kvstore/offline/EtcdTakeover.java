@@ -200,7 +200,7 @@ public final class EtcdTakeover {
             }
             writeLog(log, replay.apply(List.of()));
         }
-        DurableFiles.syncFolder(draft.member());
+        DurableFiles.syncDirectory(draft.member());
     }
 
     /**

@@ -158,8 +158,8 @@ public final class ClusterOperations {
     private static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> step) {
         try {
             return step.get();
-        } catch (RequestRejectedException refused) {
-            return CompletableFuture.failedFuture(refused);
+        } catch (RequestRejectedException rejected) {
+            return CompletableFuture.failedFuture(rejected);
         }
     }
 

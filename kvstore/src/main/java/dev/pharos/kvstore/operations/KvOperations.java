@@ -113,9 +113,9 @@ public final class KvOperations {
         CompletionStage<T> answer;
         try {
             answer = reading.get();
-        } catch (RuntimeException refused) {
+        } catch (RuntimeException rejected) {
             listener.readFailed(read, System.nanoTime() - startNanos);
-            throw refused;
+            throw rejected;
         }
         CompletableFuture<T> future = answer.toCompletableFuture();
         if (future.isDone() && !future.isCompletedExceptionally()) {
@@ -282,9 +282,9 @@ public final class KvOperations {
         CompletionStage<T> answer;
         try {
             answer = operation.get();
-        } catch (RuntimeException refused) {
+        } catch (RuntimeException rejected) {
             reservation.responseBuilt();
-            throw refused;
+            throw rejected;
         }
         return answer.whenComplete((built, failure) -> {
             boolean fits = failure != null || reservation.tryCover(built.getSerializedSize());

@@ -69,8 +69,8 @@ public final class LeaderForwarder {
             return leader().map(remote)
                     .orElseGet(
                             () -> CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NOT_LEADER)));
-        } catch (RuntimeException refused) {
-            return CompletableFuture.failedFuture(refused);
+        } catch (RuntimeException rejected) {
+            return CompletableFuture.failedFuture(rejected);
         }
     }
 

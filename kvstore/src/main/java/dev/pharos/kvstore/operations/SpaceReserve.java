@@ -51,7 +51,7 @@ final class SpaceReserve {
     private final Cache<Writer, FadingSum> writers;
 
     /** What each refused writer had written. It stays refused, or it would fill the store as its sum fades. */
-    private final Cache<Writer, Long> refused = Caffeine.newBuilder()
+    private final Cache<Writer, Long> rejected = Caffeine.newBuilder()
             .maximumSize(MAX_WRITERS)
             .executor(Runnable::run)
             .build();
@@ -140,7 +140,7 @@ final class SpaceReserve {
         growth = growth.plus(lastUsedBytes == 0 ? 0 : usedBytes - lastUsedBytes, now);
         lastUsedBytes = usedBytes;
         if (usedBytes < RELEASED_BELOW * quotaBytes) {
-            refused.invalidateAll();
+            rejected.invalidateAll();
         }
         // Many programs may share an address or the user root, so the first folder of their keys tells them apart.
         Map<Writer, Double> limits = isOwnUser(tenant)
@@ -167,9 +167,9 @@ final class SpaceReserve {
         // What was compacted since doesn't count: a store that doesn't grow refuses no writer.
         double added = Math.min(written.bytes(), growth.bytes() + after - lastUsedBytes);
         if (added > 2 * (quotaBytes - after)) {
-            refused.put(writer, Math.max((long) added, Objects.requireNonNullElse(refused.getIfPresent(writer), 0L)));
+            rejected.put(writer, Math.max((long) added, Objects.requireNonNullElse(rejected.getIfPresent(writer), 0L)));
         }
-        Long cause = refused.getIfPresent(writer);
+        Long cause = rejected.getIfPresent(writer);
         if (cause == null) {
             return;
         }

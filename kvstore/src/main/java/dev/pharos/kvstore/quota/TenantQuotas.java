@@ -146,9 +146,9 @@ public final class TenantQuotas implements ChangeBatchListener {
         reserve(demands, now);
         try {
             return proposal.get().whenComplete((response, failure) -> release(demands));
-        } catch (RuntimeException refused) {
+        } catch (RuntimeException rejected) {
             release(demands);
-            throw refused;
+            throw rejected;
         }
     }
 

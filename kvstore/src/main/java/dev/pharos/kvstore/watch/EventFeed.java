@@ -71,7 +71,7 @@ final class EventFeed {
             }
             long first = events.get(0).revision();
             List<SharedEvent> unread = events.subList(pairs.size(), events.size());
-            unread.stream().filter(event -> event.revision() == first).forEach(SharedEvent::refusePrevious);
+            unread.stream().filter(event -> event.revision() == first).forEach(SharedEvent::rejectPrevious);
             then.accept(
                     unread.isEmpty()
                             ? Long.MAX_VALUE

@@ -72,7 +72,7 @@ final class SharedEvent {
     }
 
     /** Records that there is no memory for the previous pair, so that watchers that need it can't get this event. */
-    void refusePrevious() {
+    void rejectPrevious() {
         previousKnown = true;
         isPreviousTooLarge = true;
     }

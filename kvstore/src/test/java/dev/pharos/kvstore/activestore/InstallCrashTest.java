@@ -157,7 +157,7 @@ class InstallCrashTest {
                         follower.dir.snapshots().resolve(follower.received().get(0)));
             }
             Random chance = new Random(5);
-            int refused = 0;
+            int rejected = 0;
             for (int i = 0; i < 40; i++) {
                 byte[] damaged = whole.clone();
                 damaged[chance.nextInt(damaged.length)] ^= (byte) (1 + chance.nextInt(255));
@@ -166,13 +166,13 @@ class InstallCrashTest {
                     try {
                         other.restore(snapshot);
                     } catch (UnusableDataDirException clear) {
-                        refused++;
+                        rejected++;
                         assertThat(other.stores()).containsExactly("kv");
                         assertThat(other.applied()).isZero();
                     }
                 }
             }
-            assertThat(refused).isPositive();
+            assertThat(rejected).isPositive();
         }
     }
 

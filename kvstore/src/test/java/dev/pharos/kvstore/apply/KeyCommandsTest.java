@@ -94,7 +94,7 @@ class KeyCommandsTest extends MachineFixture {
 
     @Test
     void a_missing_lease_is_reported_before_a_missing_key() {
-        assertRefused(
+        assertRejected(
                 command(put("a", "", LEASE).toBuilder().setIgnoreValue(true).build()), EtcdError.LEASE_NOT_FOUND);
     }
 
@@ -168,7 +168,7 @@ class KeyCommandsTest extends MachineFixture {
             assertThat(batch.events()).extracting(event -> event.key().toUtf8()).containsExactly("a", "b");
             assertThat(batch.events()).allMatch(event -> event.revision() == 5);
         });
-        assertRefused(revoke(LEASE), EtcdError.LEASE_NOT_FOUND);
+        assertRejected(revoke(LEASE), EtcdError.LEASE_NOT_FOUND);
     }
 
     @Test
@@ -177,9 +177,9 @@ class KeyCommandsTest extends MachineFixture {
 
         assertThat(negative.getID()).isEqualTo(-5);
         assertThat(negative.getTTL()).isEqualTo(2);
-        assertRefused(grant(-5, 60), EtcdError.LEASE_EXISTS);
-        assertRefused(grant(6, 9_000_000_001L), EtcdError.LEASE_TTL_TOO_LARGE);
-        assertRefused(grant(0, 60), EtcdError.LEASE_NOT_FOUND);
+        assertRejected(grant(-5, 60), EtcdError.LEASE_EXISTS);
+        assertRejected(grant(6, 9_000_000_001L), EtcdError.LEASE_TTL_TOO_LARGE);
+        assertRejected(grant(0, 60), EtcdError.LEASE_NOT_FOUND);
     }
 
     @Test
@@ -187,11 +187,11 @@ class KeyCommandsTest extends MachineFixture {
         store("a", "1", 0);
         store("a", "2", 0);
 
-        assertRefused(compact(4), EtcdError.FUTURE_REVISION);
+        assertRejected(compact(4), EtcdError.FUTURE_REVISION);
         assertThat(answer(compact(3), CompactionResponse.class).getHeader().getRevision())
                 .isEqualTo(3);
-        assertRefused(compact(3), EtcdError.COMPACTED);
-        assertRefused(compact(-1), EtcdError.COMPACTED);
+        assertRejected(compact(3), EtcdError.COMPACTED);
+        assertRejected(compact(-1), EtcdError.COMPACTED);
     }
 
     @Test
@@ -253,7 +253,7 @@ class KeyCommandsTest extends MachineFixture {
         return machine.applyOne(request).response(type);
     }
 
-    private void assertRefused(InternalRaftRequest.Builder request, EtcdError error) {
+    private void assertRejected(InternalRaftRequest.Builder request, EtcdError error) {
         AppliedResult appliedResult = machine.applyOne(request);
         assertThatThrownBy(() -> appliedResult.response(Message.class)).isInstanceOf(RequestRejectedException.class);
         assertThat(error(appliedResult)).isEqualTo(error);

@@ -68,7 +68,7 @@ public final class RandomCommands {
             TxnValidator.validateOperations(candidate, 128);
             TxnValidator.validateKeys(candidate);
             return true;
-        } catch (RequestRejectedException refused) {
+        } catch (RequestRejectedException rejected) {
             return false;
         }
     }

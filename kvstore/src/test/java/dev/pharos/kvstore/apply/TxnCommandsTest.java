@@ -122,10 +122,10 @@ class TxnCommandsTest extends MachineFixture {
         machine.apply(grant(5, 60), command(put("a", "1", 5)));
         Map<String, String> before = machine.rows();
 
-        assertRefused(txn(op(put("b", "1")), op(put("c", "1", 99))), EtcdError.LEASE_NOT_FOUND);
-        assertRefused(txn(op(delete("a")), op(keepValue("c"))), EtcdError.KEY_NOT_FOUND);
-        assertRefused(txn(op(put("a", "2")), op(at(range("a"), 3))), EtcdError.FUTURE_REVISION);
-        assertRefused(txn(op(put("a", "2")), op(txn(op(keepValue("c"))))), EtcdError.KEY_NOT_FOUND);
+        assertRejected(txn(op(put("b", "1")), op(put("c", "1", 99))), EtcdError.LEASE_NOT_FOUND);
+        assertRejected(txn(op(delete("a")), op(keepValue("c"))), EtcdError.KEY_NOT_FOUND);
+        assertRejected(txn(op(put("a", "2")), op(at(range("a"), 3))), EtcdError.FUTURE_REVISION);
+        assertRejected(txn(op(put("a", "2")), op(txn(op(keepValue("c"))))), EtcdError.KEY_NOT_FOUND);
         assertThat(machine.rows()).isEqualTo(before);
         assertThat(machine.store().revision()).isEqualTo(2);
         assertThat(machine.parts().leases().keysOf(5)).hasSize(1);
@@ -179,13 +179,13 @@ class TxnCommandsTest extends MachineFixture {
         machine.apply(grant(5, 60), command(put("c", "1", 5)));
         Map<String, String> before = machine.rows();
 
-        assertRefused(txn(op(delete("b", OPEN_END)), op(keepValue("c"))), EtcdError.KEY_NOT_FOUND);
-        assertRefused(
+        assertRejected(txn(op(delete("b", OPEN_END)), op(keepValue("c"))), EtcdError.KEY_NOT_FOUND);
+        assertRejected(
                 txn(
                         op(delete("b", OPEN_END)),
                         op(put("c", "2").toBuilder().setIgnoreLease(true).build())),
                 EtcdError.KEY_NOT_FOUND);
-        assertRefused(txn(op(txn(op(delete("b", OPEN_END)))), op(txn(op(keepValue("c"))))), EtcdError.KEY_NOT_FOUND);
+        assertRejected(txn(op(txn(op(delete("b", OPEN_END)))), op(txn(op(keepValue("c"))))), EtcdError.KEY_NOT_FOUND);
         assertThat(machine.rows()).isEqualTo(before);
     }
 
@@ -230,7 +230,7 @@ class TxnCommandsTest extends MachineFixture {
         return machine.applyOne(command(request)).response(TxnResponse.class);
     }
 
-    private void assertRefused(TxnRequest request, EtcdError why) {
+    private void assertRejected(TxnRequest request, EtcdError why) {
         assertThat(error(machine.applyOne(command(request)))).isEqualTo(why);
     }
 

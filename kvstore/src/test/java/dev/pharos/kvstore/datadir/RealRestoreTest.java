@@ -146,13 +146,13 @@ class RealRestoreTest {
     @Test
     void directories_used_by_etcd_are_rejected_and_unchanged() {
         save();
-        assertRefused(DataDir.at(folder.resolve("old"), Optional.empty()));
+        assertRejected(DataDir.at(folder.resolve("old"), Optional.empty()));
         RealEtcd.restore(snapshot, data, peerUrl);
         RealEtcd.start(data, peerUrl).close();
-        assertRefused(dir());
+        assertRejected(dir());
     }
 
-    private static void assertRefused(DataDir dir) {
+    private static void assertRejected(DataDir dir) {
         Map<String, Integer> before = DirectoryContentHash.of(dir.root());
         assertThat(dir.inspect()).isInstanceOf(OfEtcd.class);
         assertThatThrownBy(() -> dir.lock(Duration.ZERO, FilledStore.LITTLE_MEMORY))

@@ -2,7 +2,7 @@ package dev.pharos.kvstore.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.kvstore.datadir.DataDir.StoreFolders;
+import dev.pharos.kvstore.datadir.DataDir.StoreDirectories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -91,7 +91,7 @@ class ReceivedSnapshotFilesTest {
             Files.createDirectories(dir.member().resolve(name).resolve("inside"));
         }
         assertThat(dir.store()).isEqualTo(dir.member().resolve("kv-0000000000000100"));
-        new StoreFolders(dir.member()).removeOthers();
+        new StoreDirectories(dir.member()).removeOthers();
         try (Stream<Path> files = Files.list(dir.member())) {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .containsExactlyInAnyOrder("kv-0000000000000100", "kv-mine", "snap");

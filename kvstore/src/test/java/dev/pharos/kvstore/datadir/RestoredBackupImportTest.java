@@ -223,7 +223,7 @@ class RestoredBackupImportTest {
         }
         byte[] bytes = Files.readAllBytes(good);
         Random chance = new Random(14);
-        int refused = 0;
+        int rejected = 0;
         for (int i = 0; i < 16; i++) {
             byte[] damaged = bytes.clone();
             int page = chance.nextInt(bytes.length / BoltDatabaseWriter.PAGE_BYTES);
@@ -231,18 +231,18 @@ class RestoredBackupImportTest {
             damaged[page * BoltDatabaseWriter.PAGE_BYTES + 8 + chance.nextInt(24)] ^= (byte) (1 << chance.nextInt(8));
             RestoredDataDir restored = new RestoredDataDir(folder.resolve("data-" + i)).make();
             Files.write(restored.dir().database(), damaged);
-            refused += refuses(restored.dir()) ? 1 : 0;
+            rejected += rejects(restored.dir()) ? 1 : 0;
         }
-        assertThat(refused).isGreaterThan(2);
+        assertThat(rejected).isGreaterThan(2);
     }
 
-    private static boolean refuses(DataDir dir) {
+    private static boolean rejects(DataDir dir) {
         Map<String, Integer> before = DirectoryContentHash.of(dir.root());
         try (FilledStore imported = ImportedMember.start(dir)) {
             assertThat(imported.store().revision()).isPositive();
             return false;
-        } catch (UnusableDataDirException refused) {
-            assertThat(refused).hasMessageContaining(dir.root().toString());
+        } catch (UnusableDataDirException rejected) {
+            assertThat(rejected).hasMessageContaining(dir.root().toString());
             Map<String, Integer> after = DirectoryContentHash.of(dir.root());
             after.remove("member/lock");
             assertThat(after).isEqualTo(before);

@@ -133,7 +133,7 @@ class LeaseReaperTest {
         List<String> warnings = CapturedWarnings.of(RevokeBackoff.class, () -> {
             int tried = 0;
             for (int halfSeconds = 0; halfSeconds < 120; halfSeconds++) {
-                log.refuseAll(EtcdError.CORRUPT);
+                log.rejectAll(EtcdError.CORRUPT);
                 thread.runAll();
                 clock.advance(Duration.ofMillis(500));
                 reaper.check();

@@ -57,10 +57,10 @@ class LeaseRenewalsTest {
     @Test
     void a_follower_does_not_renew_leases() {
         book.grant(1, 10);
-        refused(renew(1));
+        rejected(renew(1));
         book.promote(EXTENSION, 1);
         book.demote();
-        refused(renew(1));
+        rejected(renew(1));
     }
 
     @Test
@@ -84,7 +84,7 @@ class LeaseRenewalsTest {
         clock.advanceSeconds(10);
         CompletableFuture<Long> renewal = renew(1);
         book.demote();
-        refused(renewal);
+        rejected(renewal);
     }
 
     @Test
@@ -157,7 +157,7 @@ class LeaseRenewalsTest {
         for (int attempt = 0; attempt < 3; attempt++) {
             log.ignoreAll();
         }
-        refused(renewal);
+        rejected(renewal);
         assertThat(log.onTheirWay()).isEmpty();
     }
 
@@ -175,7 +175,7 @@ class LeaseRenewalsTest {
         return renewals.renew(id).toCompletableFuture();
     }
 
-    private static void refused(CompletableFuture<Long> renewal) {
+    private static void rejected(CompletableFuture<Long> renewal) {
         assertThat(renewal.handle((ttl, failure) -> failure).join())
                 .extracting(failure -> failure instanceof CompletionException ? failure.getCause() : failure)
                 .isInstanceOfSatisfying(

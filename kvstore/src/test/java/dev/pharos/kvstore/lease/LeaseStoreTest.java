@@ -44,10 +44,10 @@ class LeaseStoreTest {
 
     @Test
     void a_grant_with_a_too_large_ttl_or_a_used_id_is_rejected() {
-        refused(EtcdError.LEASE_TTL_TOO_LARGE, () -> book.grant(7, 9_000_000_001L));
+        rejected(EtcdError.LEASE_TTL_TOO_LARGE, () -> book.grant(7, 9_000_000_001L));
         assertThat(book.grant(7, 9_000_000_000L)).isEqualTo(new StoredLease(7, 9_000_000_000L, 0));
-        refused(EtcdError.LEASE_EXISTS, () -> book.grant(7, 10));
-        refused(EtcdError.LEASE_NOT_FOUND, () -> book.grant(0, 10));
+        rejected(EtcdError.LEASE_EXISTS, () -> book.grant(7, 10));
+        rejected(EtcdError.LEASE_NOT_FOUND, () -> book.grant(0, 10));
     }
 
     @Test
@@ -69,7 +69,7 @@ class LeaseStoreTest {
                         Bytes.fromUtf8("a"), Bytes.fromUtf8("ab"), Bytes.fromUtf8("b"), Bytes.fromUtf8("\u00ff"));
         assertThat(book.exists(1)).isFalse();
         assertThat(book.leaseOf(Bytes.fromUtf8("a"))).isZero();
-        refused(EtcdError.LEASE_NOT_FOUND, () -> book.revoke(1));
+        rejected(EtcdError.LEASE_NOT_FOUND, () -> book.revoke(1));
     }
 
     @Test
@@ -81,7 +81,7 @@ class LeaseStoreTest {
         book.attach(key, 2);
         assertThat(book.leaseOf(key)).isEqualTo(2);
         assertThat(book.keysOf(1)).isEmpty();
-        refused(EtcdError.LEASE_NOT_FOUND, () -> book.attach(key, 3));
+        rejected(EtcdError.LEASE_NOT_FOUND, () -> book.attach(key, 3));
         assertThat(book.leaseOf(key)).isEqualTo(2);
         book.attach(key, 0);
         assertThat(book.leaseOf(key)).isZero();
@@ -242,7 +242,7 @@ class LeaseStoreTest {
         return keys;
     }
 
-    private static void refused(EtcdError error, Runnable call) {
+    private static void rejected(EtcdError error, Runnable call) {
         assertThatThrownBy(call::run)
                 .isInstanceOfSatisfying(
                         RequestRejectedException.class,

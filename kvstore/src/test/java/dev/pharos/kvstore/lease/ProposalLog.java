@@ -85,7 +85,7 @@ final class ProposalLog implements LeaseProposals {
     }
 
     /** Lets the proposals fail with an error, as if they had been applied and rejected. */
-    void refuseAll(EtcdError why) {
+    void rejectAll(EtcdError why) {
         takeAll(proposal -> proposal.outcome().completeExceptionally(new RequestRejectedException(why)));
     }
 

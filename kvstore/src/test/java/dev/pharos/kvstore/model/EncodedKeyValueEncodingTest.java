@@ -76,17 +76,17 @@ class EncodedKeyValueEncodingTest {
     void a_truncated_pair_is_rejected() {
         Bytes whole = EncodedKeyValue.of(Bytes.fromUtf8("key"), Bytes.fromUtf8("value"), new Metadata(300, 300, 1, 0))
                 .encoded();
-        int refused = 0;
+        int rejected = 0;
         for (int length = 0; length < whole.length(); length++) {
             Bytes cut = whole.slice(0, length);
             try {
                 EncodedKeyValue.decode(cut);
             } catch (IllegalArgumentException expected) {
-                refused++;
+                rejected++;
             }
         }
 
-        assertThat(refused).isGreaterThanOrEqualTo(whole.length() - 6);
+        assertThat(rejected).isGreaterThanOrEqualTo(whole.length() - 6);
         assertThatThrownBy(() -> EncodedKeyValue.decode(Bytes.fromHex("0affffffff0f")))
                 .isInstanceOf(IllegalArgumentException.class);
     }

@@ -105,8 +105,8 @@ final class ConcurrentReadersTest {
         RangeResult found;
         try {
             found = view.range(EVERYTHING.at(wanted));
-        } catch (RequestRejectedException refused) {
-            assertThat(refused.error()).isEqualTo(EtcdError.COMPACTED);
+        } catch (RequestRejectedException rejected) {
+            assertThat(rejected.error()).isEqualTo(EtcdError.COMPACTED);
             return false;
         }
         assertThat(found).isEqualTo(expected.get(wanted));

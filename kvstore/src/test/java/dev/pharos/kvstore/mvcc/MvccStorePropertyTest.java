@@ -156,8 +156,8 @@ final class MvccStorePropertyTest {
         private static Object outcome(Supplier<?> action) {
             try {
                 return action.get();
-            } catch (RequestRejectedException refused) {
-                return refused.error();
+            } catch (RequestRejectedException rejected) {
+                return rejected.error();
             }
         }
 

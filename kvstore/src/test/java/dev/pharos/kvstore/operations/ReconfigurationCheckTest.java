@@ -38,18 +38,18 @@ class ReconfigurationCheckTest {
         started(1);
         added(2);
 
-        refused(EtcdError.NOT_ENOUGH_STARTED_MEMBERS, () -> check.requireMayAdd(cluster(), Kind.VOTER));
-        refused(EtcdError.UNHEALTHY, () -> check.requireMayAdd(cluster(), Kind.LEARNER));
+        rejected(EtcdError.NOT_ENOUGH_STARTED_MEMBERS, () -> check.requireMayAdd(cluster(), Kind.VOTER));
+        rejected(EtcdError.UNHEALTHY, () -> check.requireMayAdd(cluster(), Kind.LEARNER));
     }
 
     @Test
     void adding_a_member_requires_a_quorum_without_it() {
         started(1, 2, 3);
         steady.add(2L);
-        refused(EtcdError.UNHEALTHY, () -> check.requireMayAdd(cluster(), Kind.VOTER));
+        rejected(EtcdError.UNHEALTHY, () -> check.requireMayAdd(cluster(), Kind.VOTER));
 
         fresh.add(3L);
-        refused(EtcdError.UNHEALTHY, () -> check.requireMayAdd(cluster(), Kind.VOTER));
+        rejected(EtcdError.UNHEALTHY, () -> check.requireMayAdd(cluster(), Kind.VOTER));
 
         steady.add(3L);
         allowed(() -> check.requireMayAdd(cluster(), Kind.VOTER));
@@ -61,8 +61,8 @@ class ReconfigurationCheckTest {
         steady.add(2L);
 
         allowed(() -> check.requireMayRemove(cluster(), member(3)));
-        refused(EtcdError.UNHEALTHY, () -> check.requireMayRemove(cluster(), member(2)));
-        refused(EtcdError.UNHEALTHY, () -> check.requireMayRemove(cluster(), member(1)));
+        rejected(EtcdError.UNHEALTHY, () -> check.requireMayRemove(cluster(), member(2)));
+        rejected(EtcdError.UNHEALTHY, () -> check.requireMayRemove(cluster(), member(1)));
 
         steady.add(3L);
         allowed(() -> check.requireMayRemove(cluster(), member(2)));
@@ -74,7 +74,7 @@ class ReconfigurationCheckTest {
         added(3);
         steady.addAll(Set.of(2L, 3L));
 
-        refused(EtcdError.NOT_ENOUGH_STARTED_MEMBERS, () -> check.requireMayRemove(cluster(), member(2)));
+        rejected(EtcdError.NOT_ENOUGH_STARTED_MEMBERS, () -> check.requireMayRemove(cluster(), member(2)));
         allowed(() -> check.requireMayRemove(cluster(), member(3)));
     }
 
@@ -93,7 +93,7 @@ class ReconfigurationCheckTest {
         allowed(() -> check.requireMayPromote(cluster()));
 
         added(4, 5);
-        refused(EtcdError.NOT_ENOUGH_STARTED_MEMBERS, () -> check.requireMayPromote(cluster()));
+        rejected(EtcdError.NOT_ENOUGH_STARTED_MEMBERS, () -> check.requireMayPromote(cluster()));
     }
 
     private void started(long... ids) {
@@ -124,7 +124,7 @@ class ReconfigurationCheckTest {
         assertThatCode(wish).doesNotThrowAnyException();
     }
 
-    private static void refused(EtcdError why, ThrowingCallable wish) {
+    private static void rejected(EtcdError why, ThrowingCallable wish) {
         assertThatThrownBy(wish)
                 .isInstanceOfSatisfying(
                         RequestRejectedException.class,

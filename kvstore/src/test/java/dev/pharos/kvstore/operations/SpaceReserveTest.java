@@ -30,8 +30,8 @@ final class SpaceReserveTest {
                 write(tenant, keyFormat.formatted(i), PERCENT / 10);
             }
             throw new AssertionError("nothing was refused");
-        } catch (RequestRejectedException refused) {
-            return refused;
+        } catch (RequestRejectedException rejected) {
+            return rejected;
         }
     }
 
@@ -53,7 +53,7 @@ final class SpaceReserveTest {
     }
 
     @Test
-    void a_client_without_a_user_is_refused_later_if_it_changes_folders() {
+    void a_client_without_a_user_is_rejected_later_if_it_changes_folders() {
         assertThat(flood(ROOT, "folder%d/key").advice()).contains("user \"root\" has lately written");
         assertThat(used / PERCENT).isEqualTo(96);
 
@@ -61,7 +61,7 @@ final class SpaceReserveTest {
     }
 
     @Test
-    void a_flood_stays_refused_until_there_is_room() {
+    void a_flood_stays_rejected_until_there_is_room() {
         flood(REPORTS, "%d");
         clock.addAndGet(TimeUnit.HOURS.toNanos(24));
         assertThatThrownBy(() -> write(REPORTS, "one", PERCENT)).isInstanceOf(RequestRejectedException.class);
@@ -71,7 +71,7 @@ final class SpaceReserveTest {
     }
 
     @Test
-    void a_nearly_full_store_that_does_not_grow_refuses_no_writer() {
+    void a_nearly_full_store_that_does_not_grow_rejects_no_writer() {
         for (int minute = 0; minute < 600; minute++) {
             used = minute % 5 == 0 ? 87 * PERCENT : used;
             write(ROOT, "/registry/pods/one", PERCENT);

@@ -170,9 +170,9 @@ class ProposerTest {
         return proposed.get(20, TimeUnit.SECONDS);
     }
 
-    static EtcdError error(CompletableFuture<?> refused) throws Exception {
+    static EtcdError error(CompletableFuture<?> rejected) throws Exception {
         try {
-            refused.get(20, TimeUnit.SECONDS);
+            rejected.get(20, TimeUnit.SECONDS);
         } catch (ExecutionException failure) {
             if (failure.getCause() instanceof RequestRejectedException rejectedException) {
                 return rejectedException.error();

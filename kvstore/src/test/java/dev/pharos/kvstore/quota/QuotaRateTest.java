@@ -30,7 +30,7 @@ final class QuotaRateTest {
     }
 
     @Test
-    void a_member_that_catches_up_refuses_for_a_second_only() {
+    void a_member_that_catches_up_rejects_for_a_second_only() {
         bucket.setRate(100, 0);
         for (int write = 0; write < 100_000; write++) {
             bucket.take(1, 0);

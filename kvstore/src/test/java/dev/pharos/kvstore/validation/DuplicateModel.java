@@ -24,7 +24,7 @@ final class DuplicateModel {
 
     private DuplicateModel() {}
 
-    static boolean isRefused(TxnRequest txn) {
+    static boolean isRejected(TxnRequest txn) {
         return clashes(txn.getSuccessList()) || clashes(txn.getFailureList());
     }
 

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 class RequestValidatorTest {
     @Test
     void a_key_is_required_even_with_a_range_end() {
-        assertThat(refusal(() -> RequestValidator.validateRange(range("", "b"))))
+        assertThat(rejection(() -> RequestValidator.validateRange(range("", "b"))))
                 .contains(EtcdError.EMPTY_KEY);
-        assertThat(refusal(() -> RequestValidator.validatePut(put("", "v")))).contains(EtcdError.EMPTY_KEY);
-        assertThat(refusal(() -> RequestValidator.validateDeleteRange(delete("", "\0"))))
+        assertThat(rejection(() -> RequestValidator.validatePut(put("", "v")))).contains(EtcdError.EMPTY_KEY);
+        assertThat(rejection(() -> RequestValidator.validateDeleteRange(delete("", "\0"))))
                 .contains(EtcdError.EMPTY_KEY);
     }
 
@@ -30,21 +30,21 @@ class RequestValidatorTest {
     void streamed_ranges_support_no_filters_and_only_key_order() {
         RangeRequest.Builder all = range("a", "z").toBuilder();
 
-        assertThat(refusal(() -> RequestValidator.validateRangeStream(all.build())))
+        assertThat(rejection(() -> RequestValidator.validateRangeStream(all.build())))
                 .isEmpty();
-        assertThat(refusal(() -> RequestValidator.validateRangeStream(
+        assertThat(rejection(() -> RequestValidator.validateRangeStream(
                         all.clone().setSortOrder(SortOrder.DESCEND).build())))
                 .contains(EtcdError.STREAM_SORT_NOT_SUPPORTED);
-        assertThat(refusal(() -> RequestValidator.validateRangeStream(
+        assertThat(rejection(() -> RequestValidator.validateRangeStream(
                         all.clone().setSortOrder(SortOrder.ASCEND).build())))
                 .isEmpty();
         RangeRequest.Builder byRevision = all.clone().setSortTarget(SortTarget.MOD);
-        assertThat(refusal(() -> RequestValidator.validateRangeStream(byRevision.build())))
+        assertThat(rejection(() -> RequestValidator.validateRangeStream(byRevision.build())))
                 .isEmpty();
-        assertThat(refusal(() -> RequestValidator.validateRangeStream(
+        assertThat(rejection(() -> RequestValidator.validateRangeStream(
                         byRevision.setSortOrder(SortOrder.ASCEND).build())))
                 .contains(EtcdError.STREAM_SORT_NOT_SUPPORTED);
-        assertThat(refusal(() -> RequestValidator.validateRangeStream(
+        assertThat(rejection(() -> RequestValidator.validateRangeStream(
                         all.clone().setMinModRevision(1).build())))
                 .contains(EtcdError.STREAM_FILTER_NOT_SUPPORTED);
     }
@@ -98,7 +98,7 @@ class RequestValidatorTest {
                 .isEqualTo(Content.COUNT_ONLY);
     }
 
-    private static Optional<EtcdError> refusal(Runnable check) {
+    private static Optional<EtcdError> rejection(Runnable check) {
         try {
             check.run();
             return Optional.empty();

@@ -72,18 +72,18 @@ class TxnValidatorTest {
     @Test
     void random_transactions_have_the_same_result_as_the_model() {
         Random random = new Random(48);
-        int refused = 0;
+        int rejected = 0;
         for (int i = 0; i < 20_000; i++) {
             TxnRequest request = TxnRequest.newBuilder()
                     .addAllSuccess(branch(random, 3))
                     .addAllFailure(branch(random, 2))
                     .build();
-            boolean expected = DuplicateModel.isRefused(request);
-            refused += expected ? 1 : 0;
+            boolean expected = DuplicateModel.isRejected(request);
+            rejected += expected ? 1 : 0;
 
             assertThat(check(request, 1_000).isPresent()).as("%s", request).isEqualTo(expected);
         }
-        assertThat(refused).isBetween(2_000, 18_000);
+        assertThat(rejected).isBetween(2_000, 18_000);
     }
 
     private static List<RequestOp> branch(Random random, int depth) {

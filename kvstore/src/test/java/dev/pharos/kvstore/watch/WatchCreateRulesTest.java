@@ -25,7 +25,7 @@ class WatchCreateRulesTest {
     private final WatchEngineHarness bench = new WatchEngineHarness();
     private final Client client = bench.client();
 
-    private static void assertRefused(WatchResponse response, String reason) {
+    private static void assertRejected(WatchResponse response, String reason) {
         assertThat(response.getCreated()).isTrue();
         assertThat(response.getCanceled()).isTrue();
         assertThat(response.getWatchId()).isEqualTo(-1);
@@ -77,7 +77,7 @@ class WatchCreateRulesTest {
     @Test
     void a_duplicate_id_is_rejected_and_the_existing_watch_continues() {
         createOne(withId(5, key("a")));
-        assertRefused(createOne(withId(5, key("b"))), WatchCancelReason.DUPLICATE_WATCH_ID.text());
+        assertRejected(createOne(withId(5, key("b"))), WatchCancelReason.DUPLICATE_WATCH_ID.text());
 
         bench.put("a", "1");
         bench.put("b", "1");
@@ -114,7 +114,7 @@ class WatchCreateRulesTest {
     void an_empty_range_is_rejected() {
         for (String end : List.of("b", "a")) {
             KeyRange range = new KeyRange(Bytes.fromUtf8("b"), Bytes.fromUtf8(end));
-            assertRefused(createOne(new WatchSpec(0, range, 0, Set.of())), WatchCancelReason.EMPTY_RANGE.text());
+            assertRejected(createOne(new WatchSpec(0, range, 0, Set.of())), WatchCancelReason.EMPTY_RANGE.text());
         }
         assertThat(bench.gauges.watchers()).isZero();
     }
@@ -162,8 +162,8 @@ class WatchCreateRulesTest {
 
     @Test
     void a_negative_start_revision_is_rejected() {
-        assertRefused(createOne(since(-1, key("a"))), WatchCancelReason.NEGATIVE_START_REVISION.text());
-        assertRefused(createOne(since(Long.MIN_VALUE, key("a"))), WatchCancelReason.NEGATIVE_START_REVISION.text());
+        assertRejected(createOne(since(-1, key("a"))), WatchCancelReason.NEGATIVE_START_REVISION.text());
+        assertRejected(createOne(since(Long.MIN_VALUE, key("a"))), WatchCancelReason.NEGATIVE_START_REVISION.text());
     }
 
     @Test
@@ -208,7 +208,7 @@ class WatchCreateRulesTest {
 
         List<WatchResponse> got = client.sink.take();
         assertThat(got).extracting(WatchResponse::getWatchId).containsExactly(0L, -1L, 1L);
-        assertRefused(got.get(1), WatchCancelReason.PERMISSION_DENIED.text());
+        assertRejected(got.get(1), WatchCancelReason.PERMISSION_DENIED.text());
     }
 
     @Test
@@ -223,8 +223,8 @@ class WatchCreateRulesTest {
         other.create(key("a"));
         other.create(key("a"));
 
-        assertRefused(one.sink.take().get(2), "etcdserver: too many watchers on the stream");
-        assertRefused(other.sink.take().get(1), "etcdserver: too many watchers on the member");
+        assertRejected(one.sink.take().get(2), "etcdserver: too many watchers on the stream");
+        assertRejected(other.sink.take().get(1), "etcdserver: too many watchers on the member");
         assertThat(small.gauges.watchers()).isEqualTo(3);
     }
 
@@ -239,7 +239,7 @@ class WatchCreateRulesTest {
         greedy.create(key("a".repeat(4000)));
         greedy.create(key("a".repeat(4000)));
         greedy.create(key("b".repeat(4000)));
-        assertRefused(greedy.sink.take().get(2), "etcdserver: too many watchers for the share of user \"greedy\"");
+        assertRejected(greedy.sink.take().get(2), "etcdserver: too many watchers for the share of user \"greedy\"");
 
         Client modest = clientOf.apply("modest");
         modest.create(key("c".repeat(1000)));

@@ -13,15 +13,15 @@ import dev.pharos.raft.model.RaftMessage.AppendRejected;
 import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.raft.model.RaftMessage.Handler;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
-import dev.pharos.raft.model.RaftMessage.HeartbeatAnswer;
+import dev.pharos.raft.model.RaftMessage.HeartbeatResponse;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
-import dev.pharos.raft.model.RaftMessage.ReadIndexAnswer;
 import dev.pharos.raft.model.RaftMessage.ReadIndexRequest;
+import dev.pharos.raft.model.RaftMessage.ReadIndexResponse;
 import dev.pharos.raft.model.RaftMessage.TimeoutNow;
 import dev.pharos.raft.model.RaftMessage.TransferLeader;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
 import dev.pharos.raft.model.RaftMessage.VoteRequest;
+import dev.pharos.raft.model.RaftMessage.VoteResponse;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.model.VoteKind;
 import java.util.List;
@@ -57,16 +57,16 @@ public final class MessageCodec {
             case APPEND -> new Append(envelope, fields.position, fields.entries, fields.commit);
             case APPEND_ANSWER -> appendAnswer(fields);
             case VOTE -> new VoteRequest(envelope, electionKind(fields), fields.position);
-            case VOTE_ANSWER -> new VoteAnswer(envelope, VoteKind.ELECTION, verdict(fields));
+            case VOTE_ANSWER -> new VoteResponse(envelope, VoteKind.ELECTION, verdict(fields));
             case SNAPSHOT -> new InstallSnapshot(envelope, snapshot(fields));
             case HEARTBEAT -> new Heartbeat(envelope, fields.commit, fields.context);
-            case HEARTBEAT_ANSWER -> new HeartbeatAnswer(envelope, fields.context);
+            case HEARTBEAT_ANSWER -> new HeartbeatResponse(envelope, fields.context);
             case TRANSFER_LEADER -> new TransferLeader(envelope);
             case TIMEOUT_NOW -> new TimeoutNow(envelope);
             case READ_INDEX -> new ReadIndexRequest(envelope, readContext(fields));
-            case READ_INDEX_ANSWER -> new ReadIndexAnswer(envelope, readContext(fields), fields.position.index());
+            case READ_INDEX_ANSWER -> new ReadIndexResponse(envelope, readContext(fields), fields.position.index());
             case PRE_VOTE -> new VoteRequest(envelope, VoteKind.PRE_VOTE, fields.position);
-            case PRE_VOTE_ANSWER -> new VoteAnswer(envelope, VoteKind.PRE_VOTE, verdict(fields));
+            case PRE_VOTE_ANSWER -> new VoteResponse(envelope, VoteKind.PRE_VOTE, verdict(fields));
         };
     }
 
@@ -90,7 +90,7 @@ public final class MessageCodec {
     }
 
     private static Verdict verdict(MessageFields fields) {
-        return fields.reject ? Verdict.REFUSED : Verdict.GRANTED;
+        return fields.reject ? Verdict.REJECTED : Verdict.GRANTED;
     }
 
     private static Snapshot snapshot(MessageFields fields) {
@@ -130,7 +130,7 @@ public final class MessageCodec {
         @Override
         public MessageFields onAppendRejected(AppendRejected rejected) {
             MessageFields fields = fields(MessageType.APPEND_ANSWER, rejected.envelope());
-            fields.position = new EntryId(rejected.hint().term(), rejected.refused());
+            fields.position = new EntryId(rejected.hint().term(), rejected.rejected());
             fields.reject = true;
             fields.rejectHint = rejected.hint().index();
             return fields;
@@ -145,7 +145,7 @@ public final class MessageCodec {
         }
 
         @Override
-        public MessageFields onHeartbeatAnswer(HeartbeatAnswer answer) {
+        public MessageFields onHeartbeatResponse(HeartbeatResponse answer) {
             MessageFields fields = fields(MessageType.HEARTBEAT_ANSWER, answer.envelope());
             fields.context = answer.context();
             return fields;
@@ -161,11 +161,11 @@ public final class MessageCodec {
         }
 
         @Override
-        public MessageFields onVoteAnswer(VoteAnswer answer) {
+        public MessageFields onVoteResponse(VoteResponse answer) {
             boolean preVote = answer.kind() == VoteKind.PRE_VOTE;
             MessageFields fields =
                     fields(preVote ? MessageType.PRE_VOTE_ANSWER : MessageType.VOTE_ANSWER, answer.envelope());
-            fields.reject = answer.verdict() == Verdict.REFUSED;
+            fields.reject = answer.verdict() == Verdict.REJECTED;
             return fields;
         }
 
@@ -194,7 +194,7 @@ public final class MessageCodec {
         }
 
         @Override
-        public MessageFields onReadIndexAnswer(ReadIndexAnswer answer) {
+        public MessageFields onReadIndexResponse(ReadIndexResponse answer) {
             MessageFields fields = fields(MessageType.READ_INDEX_ANSWER, answer.envelope());
             fields.position = new EntryId(0, answer.index());
             fields.entries = List.of(entryWithoutIndex(EntryType.NORMAL, answer.context()));

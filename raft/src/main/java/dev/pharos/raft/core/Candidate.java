@@ -10,9 +10,9 @@ import dev.pharos.raft.model.Proposal;
 import dev.pharos.raft.model.RaftMessage.Append;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
 import dev.pharos.raft.model.RaftMessage.VoteRequest;
+import dev.pharos.raft.model.RaftMessage.VoteResponse;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.RaftOptions.PreVote;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.model.VoteKind;
@@ -137,7 +137,7 @@ final class Candidate extends RaftRole {
     }
 
     @Override
-    public RaftRole onVoteAnswer(VoteAnswer answer) {
+    public RaftRole onVoteResponse(VoteResponse answer) {
         boolean ofThisPhase = (answer.kind() == VoteKind.PRE_VOTE) == (kind == VoteKind.PRE_VOTE);
         boolean granted = answer.verdict() == Verdict.GRANTED;
         if (!ofThisPhase || (granted && answer.term() != campaignTerm())) {
@@ -146,7 +146,7 @@ final class Candidate extends RaftRole {
         if (granted) {
             tally.grant(answer.from());
         } else {
-            tally.refuse(answer.from());
+            tally.reject(answer.from());
         }
         return count();
     }
@@ -182,7 +182,7 @@ final class Candidate extends RaftRole {
 
     @Override
     ProposalOutcome propose(Proposal proposal) {
-        return new ProposalOutcome.Refused(RejectionReason.NO_LEADER);
+        return new ProposalOutcome.Rejected(RejectionReason.NO_LEADER);
     }
 
     @Override

@@ -16,10 +16,10 @@ import dev.pharos.raft.model.RaftMessage.AppendAccepted;
 import dev.pharos.raft.model.RaftMessage.AppendRejected;
 import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
-import dev.pharos.raft.model.RaftMessage.HeartbeatAnswer;
+import dev.pharos.raft.model.RaftMessage.HeartbeatResponse;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
-import dev.pharos.raft.model.RaftMessage.ReadIndexAnswer;
 import dev.pharos.raft.model.RaftMessage.ReadIndexRequest;
+import dev.pharos.raft.model.RaftMessage.ReadIndexResponse;
 import dev.pharos.raft.model.RaftMessage.TimeoutNow;
 import dev.pharos.raft.model.RaftMessage.TransferLeader;
 import dev.pharos.raft.model.RoleName;
@@ -97,7 +97,7 @@ final class Follower extends RaftRole {
             return this;
         }
         state.log.commitTo(heartbeat.commit());
-        state.outbox.send(new HeartbeatAnswer(state.envelopeTo(heartbeat.from()), heartbeat.context()));
+        state.outbox.send(new HeartbeatResponse(state.envelopeTo(heartbeat.from()), heartbeat.context()));
         return this;
     }
 
@@ -125,7 +125,7 @@ final class Follower extends RaftRole {
     @Override
     ProposalOutcome propose(Proposal proposal) {
         if (leader == 0) {
-            return new ProposalOutcome.Refused(RejectionReason.NO_LEADER);
+            return new ProposalOutcome.Rejected(RejectionReason.NO_LEADER);
         }
         state.outbox.send(new Forward(new Envelope(state.self, leader, 0), List.of(proposal)));
         return new ProposalOutcome.Forwarded(leader);
@@ -163,7 +163,7 @@ final class Follower extends RaftRole {
     }
 
     @Override
-    public RaftRole onReadIndexAnswer(ReadIndexAnswer answer) {
+    public RaftRole onReadIndexResponse(ReadIndexResponse answer) {
         state.outbox.grantRead(answer.context(), answer.index());
         return this;
     }

@@ -19,7 +19,7 @@ import dev.pharos.raft.model.RaftMessage.AppendAccepted;
 import dev.pharos.raft.model.RaftMessage.AppendRejected;
 import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
-import dev.pharos.raft.model.RaftMessage.HeartbeatAnswer;
+import dev.pharos.raft.model.RaftMessage.HeartbeatResponse;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.model.RaftMessage.ReadIndexRequest;
 import dev.pharos.raft.model.RaftMessage.TimeoutNow;
@@ -164,7 +164,7 @@ final class Leader extends RaftRole {
     @Override
     ProposalOutcome propose(Proposal proposal) {
         return transfer.isUnderWay()
-                ? new ProposalOutcome.Refused(RejectionReason.TRANSFERRING)
+                ? new ProposalOutcome.Rejected(RejectionReason.TRANSFERRING)
                 : proposals.propose(proposal);
     }
 
@@ -218,7 +218,7 @@ final class Leader extends RaftRole {
         if (progress != null) {
             EntryId hint = rejected.hint();
             progress.heard();
-            progress.rejected(rejected.refused(), lastPossibleMatch(hint));
+            progress.rejected(rejected.rejected(), lastPossibleMatch(hint));
         }
         return this;
     }
@@ -234,7 +234,7 @@ final class Leader extends RaftRole {
     }
 
     @Override
-    public RaftRole onHeartbeatAnswer(HeartbeatAnswer answer) {
+    public RaftRole onHeartbeatResponse(HeartbeatResponse answer) {
         Progress progress = board.of(answer.from());
         long round = ReadIndexRounds.roundOf(answer.context());
         if (round < 0 || round > reads.rounds().round()) {

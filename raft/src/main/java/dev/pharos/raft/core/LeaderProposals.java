@@ -67,12 +67,12 @@ final class LeaderProposals {
 
     ProposalOutcome propose(Proposal proposal) {
         if (ownRemovalIndex > log.applied()) {
-            return new ProposalOutcome.Refused(RejectionReason.LEAVING);
+            return new ProposalOutcome.Rejected(RejectionReason.LEAVING);
         }
         if (proposal.type() != EntryType.NORMAL) {
-            Optional<RejectionReason> refusal = refuseChange(proposal);
-            if (refusal.isPresent()) {
-                return new ProposalOutcome.Refused(refusal.get());
+            Optional<RejectionReason> rejection = rejectChange(proposal);
+            if (rejection.isPresent()) {
+                return new ProposalOutcome.Rejected(rejection.get());
             }
             return new ProposalOutcome.Appended(appendChange(proposal).id());
         }
@@ -80,7 +80,7 @@ final class LeaderProposals {
                 || uncommittedBytes + proposal.sizeBytes()
                         <= state.options.flow().maxUncommittedBytes();
         if (!fits) {
-            return new ProposalOutcome.Refused(RejectionReason.OVERLOADED);
+            return new ProposalOutcome.Rejected(RejectionReason.OVERLOADED);
         }
         return new ProposalOutcome.Appended(append(proposal).id());
     }
@@ -102,7 +102,7 @@ final class LeaderProposals {
         return entry;
     }
 
-    private Optional<RejectionReason> refuseChange(Proposal proposal) {
+    private Optional<RejectionReason> rejectChange(Proposal proposal) {
         if (isChangePending()) {
             return Optional.of(RejectionReason.CHANGE_PENDING);
         }
@@ -119,7 +119,7 @@ final class LeaderProposals {
         }
         boolean namesNobody = change.steps().stream().anyMatch(step -> step.member() == 0);
         boolean impossible = namesNobody
-                || MembershipChanger.apply(membership, change).refusal().isPresent();
+                || MembershipChanger.apply(membership, change).rejection().isPresent();
         return impossible ? Optional.of(RejectionReason.CHANGE_IMPOSSIBLE) : Optional.empty();
     }
 

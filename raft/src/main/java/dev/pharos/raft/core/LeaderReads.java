@@ -2,7 +2,7 @@ package dev.pharos.raft.core;
 
 import dev.pharos.raft.core.ReadIndexRounds.Request;
 import dev.pharos.raft.model.Payload;
-import dev.pharos.raft.model.RaftMessage.ReadIndexAnswer;
+import dev.pharos.raft.model.RaftMessage.ReadIndexResponse;
 import dev.pharos.raft.model.RaftOptions;
 import dev.pharos.raft.model.ReadMode;
 import java.util.ArrayList;
@@ -101,7 +101,7 @@ final class LeaderReads {
             state.outbox.grantRead(request.context(), request.index());
         } else {
             state.outbox.send(
-                    new ReadIndexAnswer(state.envelopeTo(request.member()), request.context(), request.index()));
+                    new ReadIndexResponse(state.envelopeTo(request.member()), request.context(), request.index()));
         }
     }
 }

@@ -9,10 +9,10 @@ import dev.pharos.raft.model.RaftMessage.Append;
 import dev.pharos.raft.model.RaftMessage.AppendAccepted;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
-import dev.pharos.raft.model.RaftMessage.ReadIndexAnswer;
+import dev.pharos.raft.model.RaftMessage.ReadIndexResponse;
 import dev.pharos.raft.model.RaftMessage.TimeoutNow;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer;
 import dev.pharos.raft.model.RaftMessage.VoteRequest;
+import dev.pharos.raft.model.RaftMessage.VoteResponse;
 import dev.pharos.raft.model.VoteKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ final class Outbox {
                 || message instanceof Heartbeat
                 || message instanceof InstallSnapshot
                 || message instanceof TimeoutNow
-                || message instanceof ReadIndexAnswer;
+                || message instanceof ReadIndexResponse;
     }
 
     /**
@@ -93,7 +93,7 @@ final class Outbox {
      */
     private static boolean promises(RaftMessage message) {
         return message instanceof AppendAccepted
-                || (message instanceof VoteAnswer answer && answer.kind() != VoteKind.PRE_VOTE)
+                || (message instanceof VoteResponse answer && answer.kind() != VoteKind.PRE_VOTE)
                 || (message instanceof VoteRequest request && request.kind() != VoteKind.PRE_VOTE);
     }
 }

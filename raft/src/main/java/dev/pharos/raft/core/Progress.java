@@ -213,17 +213,17 @@ public final class Progress {
     }
 
     /**
-     * Called when the member has refused entries after {@code refused}.
+     * Called when the member has refused entries after {@code rejected}.
      *
      * @param meeting the last index at which the two logs can agree
      */
-    void rejected(long refused, long meeting) {
+    void rejected(long rejected, long meeting) {
         if (mode == ProgressMode.REPLICATE) {
-            if (refused > match) {
+            if (rejected > match) {
                 probe();
             }
-        } else if (mode == ProgressMode.PROBE && refused == next - 1) {
-            next = Math.max(Math.min(refused, meeting + 1), match + 1);
+        } else if (mode == ProgressMode.PROBE && rejected == next - 1) {
+            next = Math.max(Math.min(rejected, meeting + 1), match + 1);
             awaitingAnswer = false;
         }
     }

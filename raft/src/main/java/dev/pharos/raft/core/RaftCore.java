@@ -21,9 +21,9 @@ import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.model.RaftMessage.ReadIndexRequest;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
 import dev.pharos.raft.model.RaftMessage.VoteRequest;
+import dev.pharos.raft.model.RaftMessage.VoteResponse;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.RaftOptions;
 import dev.pharos.raft.model.RaftOptions.PreVote;
 import dev.pharos.raft.model.ReadMode;
@@ -382,7 +382,7 @@ public final class RaftCore {
                 }
                 return request.kind() == VoteKind.PRE_VOTE ? Decision.IN : Decision.IN_NEWER_TERM;
             }
-            boolean promise = message instanceof VoteAnswer answer
+            boolean promise = message instanceof VoteResponse answer
                     && answer.kind() == VoteKind.PRE_VOTE
                     && answer.verdict() == Verdict.GRANTED;
             return promise ? Decision.IN : Decision.IN_NEWER_TERM;
@@ -400,7 +400,8 @@ public final class RaftCore {
             if (message instanceof Append || message instanceof Heartbeat) {
                 state.outbox.send(new AppendAccepted(state.envelopeTo(message.from()), 0));
             } else if (message instanceof VoteRequest request && request.kind() == VoteKind.PRE_VOTE) {
-                state.outbox.send(new VoteAnswer(state.envelopeTo(message.from()), VoteKind.PRE_VOTE, Verdict.REFUSED));
+                state.outbox.send(
+                        new VoteResponse(state.envelopeTo(message.from()), VoteKind.PRE_VOTE, Verdict.REJECTED));
             }
         }
 
@@ -473,7 +474,7 @@ public final class RaftCore {
         record Forwarded(long leader) implements ProposalOutcome {}
 
         /** The proposal was rejected and has no effect. */
-        record Refused(RejectionReason reason) implements ProposalOutcome {}
+        record Rejected(RejectionReason reason) implements ProposalOutcome {}
     }
 
     /** Why a proposal or a read was rejected. It had no effect, and a later attempt may succeed. */

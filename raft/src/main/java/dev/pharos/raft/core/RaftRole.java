@@ -12,15 +12,15 @@ import dev.pharos.raft.model.RaftMessage.AppendAccepted;
 import dev.pharos.raft.model.RaftMessage.AppendRejected;
 import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
-import dev.pharos.raft.model.RaftMessage.HeartbeatAnswer;
+import dev.pharos.raft.model.RaftMessage.HeartbeatResponse;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
-import dev.pharos.raft.model.RaftMessage.ReadIndexAnswer;
 import dev.pharos.raft.model.RaftMessage.ReadIndexRequest;
+import dev.pharos.raft.model.RaftMessage.ReadIndexResponse;
 import dev.pharos.raft.model.RaftMessage.TimeoutNow;
 import dev.pharos.raft.model.RaftMessage.TransferLeader;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
 import dev.pharos.raft.model.RaftMessage.VoteRequest;
+import dev.pharos.raft.model.RaftMessage.VoteResponse;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.model.VoteKind;
 import java.util.Optional;
@@ -84,7 +84,7 @@ abstract sealed class RaftRole implements RaftMessage.Handler<RaftRole> permits 
                 || (preVote && request.term() > state.vote.term());
         EntryId own = state.log.last();
         if (!free || !request.last().isAtLeastAsUpToDateAs(own)) {
-            answerVote(request, state.vote.term(), Verdict.REFUSED);
+            answerVote(request, state.vote.term(), Verdict.REJECTED);
             return this;
         }
         if (!preVote) {
@@ -98,7 +98,7 @@ abstract sealed class RaftRole implements RaftMessage.Handler<RaftRole> permits 
 
     private void answerVote(VoteRequest request, long term, Verdict verdict) {
         VoteKind kind = request.kind() == VoteKind.PRE_VOTE ? VoteKind.PRE_VOTE : VoteKind.ELECTION;
-        state.outbox.send(new VoteAnswer(new Envelope(state.self, request.from(), term), kind, verdict));
+        state.outbox.send(new VoteResponse(new Envelope(state.self, request.from(), term), kind, verdict));
     }
 
     @Override
@@ -122,12 +122,12 @@ abstract sealed class RaftRole implements RaftMessage.Handler<RaftRole> permits 
     }
 
     @Override
-    public RaftRole onHeartbeatAnswer(HeartbeatAnswer answer) {
+    public RaftRole onHeartbeatResponse(HeartbeatResponse answer) {
         return this;
     }
 
     @Override
-    public RaftRole onVoteAnswer(VoteAnswer answer) {
+    public RaftRole onVoteResponse(VoteResponse answer) {
         return this;
     }
 
@@ -152,7 +152,7 @@ abstract sealed class RaftRole implements RaftMessage.Handler<RaftRole> permits 
     }
 
     @Override
-    public RaftRole onReadIndexAnswer(ReadIndexAnswer answer) {
+    public RaftRole onReadIndexResponse(ReadIndexResponse answer) {
         return this;
     }
 

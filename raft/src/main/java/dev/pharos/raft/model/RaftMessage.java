@@ -39,8 +39,8 @@ public sealed interface RaftMessage {
         }
     }
 
-    /** The entry at the index {@code refused} is missing or differs. The logs can't agree beyond {@code hint}. */
-    record AppendRejected(Envelope envelope, long refused, EntryId hint) implements RaftMessage {
+    /** The entry at the index {@code rejected} is missing or differs. The logs can't agree beyond {@code hint}. */
+    record AppendRejected(Envelope envelope, long rejected, EntryId hint) implements RaftMessage {
         @Override
         public <R> R accept(Handler<R> handler) {
             return handler.onAppendRejected(this);
@@ -56,10 +56,10 @@ public sealed interface RaftMessage {
     }
 
     /** The response to a heartbeat, with its context. */
-    record HeartbeatAnswer(Envelope envelope, Payload context) implements RaftMessage {
+    record HeartbeatResponse(Envelope envelope, Payload context) implements RaftMessage {
         @Override
         public <R> R accept(Handler<R> handler) {
-            return handler.onHeartbeatAnswer(this);
+            return handler.onHeartbeatResponse(this);
         }
     }
 
@@ -74,16 +74,16 @@ public sealed interface RaftMessage {
     /**
      * The response to a request for a vote. A granted pre-vote has the requested term, a refused one the voter's own.
      */
-    record VoteAnswer(Envelope envelope, VoteKind kind, Verdict verdict) implements RaftMessage {
+    record VoteResponse(Envelope envelope, VoteKind kind, Verdict verdict) implements RaftMessage {
         /** The decision of a voter. */
         public enum Verdict {
             GRANTED,
-            REFUSED
+            REJECTED
         }
 
         @Override
         public <R> R accept(Handler<R> handler) {
-            return handler.onVoteAnswer(this);
+            return handler.onVoteResponse(this);
         }
     }
 
@@ -120,10 +120,10 @@ public sealed interface RaftMessage {
     }
 
     /** The leader allows the reads of this context once {@code index} is applied. */
-    record ReadIndexAnswer(Envelope envelope, Payload context, long index) implements RaftMessage {
+    record ReadIndexResponse(Envelope envelope, Payload context, long index) implements RaftMessage {
         @Override
         public <R> R accept(Handler<R> handler) {
-            return handler.onReadIndexAnswer(this);
+            return handler.onReadIndexResponse(this);
         }
     }
 
@@ -145,11 +145,11 @@ public sealed interface RaftMessage {
 
         R onHeartbeat(Heartbeat heartbeat);
 
-        R onHeartbeatAnswer(HeartbeatAnswer answer);
+        R onHeartbeatResponse(HeartbeatResponse answer);
 
         R onVoteRequest(VoteRequest request);
 
-        R onVoteAnswer(VoteAnswer answer);
+        R onVoteResponse(VoteResponse answer);
 
         R onInstallSnapshot(InstallSnapshot install);
 
@@ -159,7 +159,7 @@ public sealed interface RaftMessage {
 
         R onReadIndexRequest(ReadIndexRequest request);
 
-        R onReadIndexAnswer(ReadIndexAnswer answer);
+        R onReadIndexResponse(ReadIndexResponse answer);
 
         R onForward(Forward forward);
     }

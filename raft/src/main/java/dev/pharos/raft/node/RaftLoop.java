@@ -3,7 +3,7 @@ package dev.pharos.raft.node;
 import dev.pharos.raft.core.RaftCore;
 import dev.pharos.raft.core.RaftCore.ProposalOutcome;
 import dev.pharos.raft.core.RaftCore.ProposalOutcome.Appended;
-import dev.pharos.raft.core.RaftCore.ProposalOutcome.Refused;
+import dev.pharos.raft.core.RaftCore.ProposalOutcome.Rejected;
 import dev.pharos.raft.core.RaftCore.RejectionReason;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.raft.core.Ready;
@@ -215,8 +215,8 @@ final class RaftLoop extends MailboxActor<LoopInput> {
             return;
         }
         ProposalOutcome outcome = core.propose(prepare(proposal));
-        if (outcome instanceof Refused refused) {
-            proposals.fail(requestId, explain(refused.reason()));
+        if (outcome instanceof Rejected rejected) {
+            proposals.fail(requestId, explain(rejected.reason()));
             return;
         }
         proposals.startTimeout(requestId, nowTick, core.status().term());

@@ -149,7 +149,7 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     private CompletableFuture<R> register(long requestId, LoopInput input, Predicate<LoopInput> mailbox) {
         CompletableFuture<R> future = parts.proposals.register(requestId);
         if (!future.isDone() && !mailbox.test(input)) {
-            parts.proposals.fail(requestId, refusal());
+            parts.proposals.fail(requestId, rejection());
         }
         return future;
     }
@@ -162,12 +162,12 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     public CompletableFuture<Long> readIndex() {
         CompletableFuture<Long> future = new CompletableFuture<>();
         if (!parts.mailbox.offer(new LoopInput.Read(future))) {
-            future.completeExceptionally(refusal());
+            future.completeExceptionally(rejection());
         }
         return future;
     }
 
-    private RaftException refusal() {
+    private RaftException rejection() {
         return stopped.get()
                 ? new NodeStoppedException("the member is stopped")
                 : new OverloadedException("the member's mailbox is full");
@@ -187,7 +187,7 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     public CompletableFuture<RaftStatus.Peers> peers() {
         CompletableFuture<RaftStatus.Peers> future = new CompletableFuture<>();
         if (!parts.mailbox.offer(new LoopInput.Peers(future))) {
-            future.completeExceptionally(refusal());
+            future.completeExceptionally(rejection());
         }
         return future;
     }

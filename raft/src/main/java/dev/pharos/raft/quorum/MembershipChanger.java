@@ -13,12 +13,12 @@ import java.util.Optional;
  */
 public final class MembershipChanger {
     /** The next membership, or the reason why the change was refused. */
-    public record Outcome(Membership membership, Optional<String> refusal) {
+    public record Outcome(Membership membership, Optional<String> rejection) {
         static Outcome taken(Membership next) {
             return new Outcome(next, Optional.empty());
         }
 
-        static Outcome refused(Membership present, String reason) {
+        static Outcome rejected(Membership present, String reason) {
             return new Outcome(present, Optional.of(reason));
         }
     }
@@ -29,10 +29,10 @@ public final class MembershipChanger {
         if (change.leavesJoint()) {
             return present.isJoint()
                     ? Outcome.taken(leaveJoint(present))
-                    : Outcome.refused(present, "the configuration is not joint");
+                    : Outcome.rejected(present, "the configuration is not joint");
         }
         if (present.isJoint()) {
-            return Outcome.refused(present, "the configuration is joint already");
+            return Outcome.rejected(present, "the configuration is joint already");
         }
         Draft draft = new Draft(present.voters(), present.learners(), MemberSet.EMPTY);
         MemberSet outgoing = change.entersJoint() ? present.voters() : MemberSet.EMPTY;
@@ -40,7 +40,7 @@ public final class MembershipChanger {
             draft = draft.take(step, outgoing);
         }
         if (draft.voters.isEmpty()) {
-            return Outcome.refused(present, "nobody would be left to vote");
+            return Outcome.rejected(present, "nobody would be left to vote");
         }
         LeaveMode mode = outgoing.isEmpty() ? LeaveMode.EXPLICIT : change.leaveMode();
         return Outcome.taken(new Membership(draft.voters, outgoing, draft.learners, draft.nextLearners, mode));

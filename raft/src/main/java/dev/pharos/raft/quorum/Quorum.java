@@ -70,11 +70,11 @@ public final class Quorum {
                 return VoteResult.WON;
             }
             int granted = 0;
-            int refused = 0;
+            int rejected = 0;
             for (int i = 0; i < size; i++) {
                 switch (tally.ballotOf(voters.get(i))) {
                     case GRANTED -> granted++;
-                    case REFUSED -> refused++;
+                    case REJECTED -> rejected++;
                     case MISSING -> {}
                 }
             }
@@ -82,7 +82,7 @@ public final class Quorum {
             if (granted >= needed) {
                 return VoteResult.WON;
             }
-            return size - refused >= needed ? VoteResult.PENDING : VoteResult.LOST;
+            return size - rejected >= needed ? VoteResult.PENDING : VoteResult.LOST;
         }
     }
 
@@ -100,7 +100,7 @@ public final class Quorum {
     public static final class VoteTally {
         enum Ballot {
             GRANTED,
-            REFUSED,
+            REJECTED,
             MISSING
         }
 
@@ -110,8 +110,8 @@ public final class Quorum {
             ballots.putIfAbsent(voter, Ballot.GRANTED);
         }
 
-        public void refuse(long voter) {
-            ballots.putIfAbsent(voter, Ballot.REFUSED);
+        public void reject(long voter) {
+            ballots.putIfAbsent(voter, Ballot.REJECTED);
         }
 
         Ballot ballotOf(long voter) {

@@ -16,15 +16,15 @@ import dev.pharos.raft.model.RaftMessage.AppendAccepted;
 import dev.pharos.raft.model.RaftMessage.AppendRejected;
 import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
-import dev.pharos.raft.model.RaftMessage.HeartbeatAnswer;
+import dev.pharos.raft.model.RaftMessage.HeartbeatResponse;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
-import dev.pharos.raft.model.RaftMessage.ReadIndexAnswer;
 import dev.pharos.raft.model.RaftMessage.ReadIndexRequest;
+import dev.pharos.raft.model.RaftMessage.ReadIndexResponse;
 import dev.pharos.raft.model.RaftMessage.TimeoutNow;
 import dev.pharos.raft.model.RaftMessage.TransferLeader;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
 import dev.pharos.raft.model.RaftMessage.VoteRequest;
+import dev.pharos.raft.model.RaftMessage.VoteResponse;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.model.VoteKind;
 import java.util.HexFormat;
@@ -74,7 +74,7 @@ class MessageCodecTest {
                 new Heartbeat(ENVELOPE, 4, Payload.utf8("ab")),
                 "0808" + HEAD + NO_PLACE + "4004" + "50005800" + "62026162" + "6800");
         same(
-                new HeartbeatAnswer(ENVELOPE, Payload.utf8("ab")),
+                new HeartbeatResponse(ENVELOPE, Payload.utf8("ab")),
                 "0809" + HEAD + NO_PLACE + "4000" + "50005800" + "62026162" + "6800");
         same(new Heartbeat(ENVELOPE, 4, Payload.EMPTY), "0808" + HEAD + NO_PLACE + "4004" + TAIL);
     }
@@ -89,16 +89,16 @@ class MessageCodecTest {
 
     @Test
     void votes_are_answered_by_the_reject_flag() {
-        same(new VoteAnswer(ENVELOPE, VoteKind.ELECTION, Verdict.GRANTED), "0806" + HEAD + NO_PLACE + "4000" + TAIL);
+        same(new VoteResponse(ENVELOPE, VoteKind.ELECTION, Verdict.GRANTED), "0806" + HEAD + NO_PLACE + "4000" + TAIL);
         same(
-                new VoteAnswer(ENVELOPE, VoteKind.PRE_VOTE, Verdict.REFUSED),
+                new VoteResponse(ENVELOPE, VoteKind.PRE_VOTE, Verdict.REJECTED),
                 "0812" + HEAD + NO_PLACE + "4000" + "500158006800");
     }
 
     @Test
     void vote_of_a_transfer_is_answered_as_any_other() {
-        RaftMessage answer = new VoteAnswer(ENVELOPE, VoteKind.TRANSFER, Verdict.GRANTED);
-        assertThat(read(hex(answer))).contains(new VoteAnswer(ENVELOPE, VoteKind.ELECTION, Verdict.GRANTED));
+        RaftMessage answer = new VoteResponse(ENVELOPE, VoteKind.TRANSFER, Verdict.GRANTED);
+        assertThat(read(hex(answer))).contains(new VoteResponse(ENVELOPE, VoteKind.ELECTION, Verdict.GRANTED));
     }
 
     @Test
@@ -120,7 +120,7 @@ class MessageCodecTest {
         Payload context = Payload.utf8("ab");
         String entry = "3a0a" + "080010001800" + "22026162";
         same(new ReadIndexRequest(ENVELOPE, context), "080f" + HEAD + NO_PLACE + entry + "4000" + TAIL);
-        same(new ReadIndexAnswer(ENVELOPE, context, 9), "0810" + HEAD + "28003009" + entry + "4000" + TAIL);
+        same(new ReadIndexResponse(ENVELOPE, context, 9), "0810" + HEAD + "28003009" + entry + "4000" + TAIL);
     }
 
     @Test

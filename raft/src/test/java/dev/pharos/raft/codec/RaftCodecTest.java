@@ -96,7 +96,7 @@ class RaftCodecTest {
     }
 
     @Test
-    void older_encoding_refuses_what_it_cannot_hold() {
+    void older_encoding_rejects_what_it_cannot_hold() {
         assertThatThrownBy(() -> MembershipChangeCodec.encode(EntryType.CHANGE, MembershipChange.LEAVE_JOINT))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> MembershipChangeCodec.decode(EntryType.NORMAL, Payload.EMPTY))

@@ -18,7 +18,7 @@ import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.MembershipChange.StepKind;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.RaftMessage;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.RaftOptions.Reads;
 import dev.pharos.raft.model.ReadMode;
 import dev.pharos.raft.model.RoleName;
@@ -51,15 +51,15 @@ class ElectionTest {
     }
 
     @Test
-    void second_candidate_of_a_term_is_refused_even_after_a_restart() {
+    void second_candidate_of_a_term_is_rejected_even_after_a_restart() {
         CoreTestDriver driver = EMPTY.in(1, 2, 0).follower();
         driver.core().step(IncomingMessages.voteRequest(3, 1, VoteKind.ELECTION, new EntryId(9, 9)));
         assertThat(driver.ready())
-                .isEqualTo(ExpectedReady.now(ExpectedReady.answer(3, 1, VoteKind.ELECTION, Verdict.REFUSED)));
+                .isEqualTo(ExpectedReady.now(ExpectedReady.answer(3, 1, VoteKind.ELECTION, Verdict.REJECTED)));
     }
 
     @Test
-    void candidate_with_an_older_log_is_refused_but_its_term_taken() {
+    void candidate_with_an_older_log_is_rejected_but_its_term_taken() {
         CoreTestDriver driver =
                 EMPTY.in(2, 0, 0).holding(entry(1, 1), entry(2, 2)).follower();
         driver.core().step(IncomingMessages.voteRequest(2, 3, VoteKind.ELECTION, new EntryId(1, 9)));
@@ -68,7 +68,7 @@ class ElectionTest {
                         ExpectedReady.write(ExpectedReady.write(
                                 1,
                                 new HardState(3, 0, 0),
-                                ExpectedReady.answer(2, 3, VoteKind.ELECTION, Verdict.REFUSED))),
+                                ExpectedReady.answer(2, 3, VoteKind.ELECTION, Verdict.REJECTED))),
                         ExpectedReady.told(ExpectedReady.role(RoleName.FOLLOWER, 3, 0))));
     }
 
@@ -77,7 +77,7 @@ class ElectionTest {
         CoreTestDriver driver = EMPTY.followerOfTwo();
         driver.core().step(IncomingMessages.voteRequest(3, 1, VoteKind.ELECTION, EntryId.ZERO));
         assertThat(driver.ready())
-                .isEqualTo(ExpectedReady.now(ExpectedReady.answer(3, 1, VoteKind.ELECTION, Verdict.REFUSED)));
+                .isEqualTo(ExpectedReady.now(ExpectedReady.answer(3, 1, VoteKind.ELECTION, Verdict.REJECTED)));
     }
 
     @Test
@@ -124,14 +124,14 @@ class ElectionTest {
     }
 
     @Test
-    void pre_vote_is_refused_in_the_voters_own_term() {
+    void pre_vote_is_rejected_in_the_voters_own_term() {
         CoreTestDriver driver = EMPTY.with(PRE_VOTE)
                 .in(3, 0, 0)
                 .holding(entry(1, 1), entry(1, 2))
                 .follower();
         driver.core().step(IncomingMessages.voteRequest(2, 4, VoteKind.PRE_VOTE, new EntryId(1, 1)));
         assertThat(driver.ready())
-                .isEqualTo(ExpectedReady.now(ExpectedReady.answer(2, 3, VoteKind.PRE_VOTE, Verdict.REFUSED)));
+                .isEqualTo(ExpectedReady.now(ExpectedReady.answer(2, 3, VoteKind.PRE_VOTE, Verdict.REJECTED)));
     }
 
     @Test
@@ -180,8 +180,8 @@ class ElectionTest {
         CoreTestDriver driver = EMPTY.with(PRE_VOTE).follower();
         driver.core().campaign();
         driver.drain();
-        driver.core().step(IncomingMessages.answer(2, 1, VoteKind.PRE_VOTE, Verdict.REFUSED));
-        driver.core().step(IncomingMessages.answer(3, 1, VoteKind.PRE_VOTE, Verdict.REFUSED));
+        driver.core().step(IncomingMessages.answer(2, 1, VoteKind.PRE_VOTE, Verdict.REJECTED));
+        driver.core().step(IncomingMessages.answer(3, 1, VoteKind.PRE_VOTE, Verdict.REJECTED));
         assertThat(driver.ready())
                 .isEqualTo(ExpectedReady.all(
                         ExpectedReady.write(ExpectedReady.write(1, new HardState(1, 0, 0))),
@@ -295,7 +295,7 @@ class ElectionTest {
         CoreTestDriver driver = EMPTY.follower();
         driver.core().campaign();
         driver.drain();
-        assertThat(driver.propose("x")).isEqualTo(new ProposalOutcome.Refused(RejectionReason.NO_LEADER));
+        assertThat(driver.propose("x")).isEqualTo(new ProposalOutcome.Rejected(RejectionReason.NO_LEADER));
         assertThat(driver.core().readIndex(Payload.EMPTY)).contains(RejectionReason.NO_LEADER);
     }
 

@@ -10,7 +10,7 @@ import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.RaftEvent;
 import dev.pharos.raft.model.RaftEvent.RoleTaken;
 import dev.pharos.raft.model.RaftMessage;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.model.VoteKind;
@@ -112,8 +112,8 @@ final class ExpectedReady {
         return new RaftMessage.AppendAccepted(to(to, term), index);
     }
 
-    static RaftMessage.AppendRejected rejected(long to, long term, long refused, EntryId hint) {
-        return new RaftMessage.AppendRejected(to(to, term), refused, hint);
+    static RaftMessage.AppendRejected rejected(long to, long term, long rejected, EntryId hint) {
+        return new RaftMessage.AppendRejected(to(to, term), rejected, hint);
     }
 
     static RaftMessage.Heartbeat heartbeat(long to, long term, long commit, long round) {
@@ -124,7 +124,7 @@ final class ExpectedReady {
         return new RaftMessage.VoteRequest(to(to, term), kind, last);
     }
 
-    static RaftMessage.VoteAnswer answer(long to, long term, VoteKind kind, Verdict verdict) {
-        return new RaftMessage.VoteAnswer(to(to, term), kind, verdict);
+    static RaftMessage.VoteResponse answer(long to, long term, VoteKind kind, Verdict verdict) {
+        return new RaftMessage.VoteResponse(to(to, term), kind, verdict);
     }
 }

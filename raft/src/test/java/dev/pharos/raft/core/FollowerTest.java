@@ -137,7 +137,7 @@ class FollowerTest {
         assertThat(driver.ready())
                 .isEqualTo(ExpectedReady.all(
                         ExpectedReady.now(
-                                new RaftMessage.HeartbeatAnswer(ExpectedReady.to(2, 1), Payload.utf8("round"))),
+                                new RaftMessage.HeartbeatResponse(ExpectedReady.to(2, 1), Payload.utf8("round"))),
                         ExpectedReady.apply(entry(1, 1))));
     }
 
@@ -150,7 +150,7 @@ class FollowerTest {
                         ExpectedReady.write(ExpectedReady.write(
                                 1,
                                 new HardState(1, 0, 0),
-                                new RaftMessage.HeartbeatAnswer(ExpectedReady.to(2, 1), Payload.EMPTY))),
+                                new RaftMessage.HeartbeatResponse(ExpectedReady.to(2, 1), Payload.EMPTY))),
                         ExpectedReady.told(ExpectedReady.role(RoleName.FOLLOWER, 1, 2))));
     }
 
@@ -246,7 +246,7 @@ class FollowerTest {
     @Test
     void request_is_rejected_at_once_without_a_leader_to_forward_to() {
         CoreTestDriver driver = EMPTY.follower();
-        assertThat(driver.propose("x")).isEqualTo(new ProposalOutcome.Refused(RejectionReason.NO_LEADER));
+        assertThat(driver.propose("x")).isEqualTo(new ProposalOutcome.Rejected(RejectionReason.NO_LEADER));
         assertThat(driver.core().readIndex(Payload.utf8("r"))).contains(RejectionReason.NO_LEADER);
         driver.core().transferLeadership(1);
         driver.core().step(IncomingMessages.forward(3, IncomingMessages.command("x")));
@@ -280,7 +280,7 @@ class FollowerTest {
         assertThat(driver.ready())
                 .isEqualTo(
                         ExpectedReady.now(new RaftMessage.ReadIndexRequest(ExpectedReady.to(2, 0), Payload.utf8("r"))));
-        driver.core().step(new RaftMessage.ReadIndexAnswer(IncomingMessages.envelope(2, 1), Payload.utf8("r"), 7));
+        driver.core().step(new RaftMessage.ReadIndexResponse(IncomingMessages.envelope(2, 1), Payload.utf8("r"), 7));
         assertThat(driver.ready()).isEqualTo(ExpectedReady.grant("r", 7));
     }
 

@@ -9,7 +9,7 @@ import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Proposal;
 import dev.pharos.raft.model.RaftMessage;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.model.VoteKind;
 import java.nio.ByteBuffer;
@@ -31,28 +31,28 @@ final class IncomingMessages {
         return new RaftMessage.Heartbeat(envelope(from, term), commit, Payload.EMPTY);
     }
 
-    static RaftMessage.HeartbeatAnswer heartbeatAnswer(long from, long term, long round) {
-        return new RaftMessage.HeartbeatAnswer(envelope(from, term), round(round));
+    static RaftMessage.HeartbeatResponse heartbeatAnswer(long from, long term, long round) {
+        return new RaftMessage.HeartbeatResponse(envelope(from, term), round(round));
     }
 
     static RaftMessage.AppendAccepted accepted(long from, long term, long index) {
         return new RaftMessage.AppendAccepted(envelope(from, term), index);
     }
 
-    static RaftMessage.AppendRejected rejected(long from, long term, long refused, EntryId hint) {
-        return new RaftMessage.AppendRejected(envelope(from, term), refused, hint);
+    static RaftMessage.AppendRejected rejected(long from, long term, long rejected, EntryId hint) {
+        return new RaftMessage.AppendRejected(envelope(from, term), rejected, hint);
     }
 
     static RaftMessage.VoteRequest voteRequest(long from, long term, VoteKind kind, EntryId last) {
         return new RaftMessage.VoteRequest(envelope(from, term), kind, last);
     }
 
-    static RaftMessage.VoteAnswer vote(long from, long term) {
-        return new RaftMessage.VoteAnswer(envelope(from, term), VoteKind.ELECTION, Verdict.GRANTED);
+    static RaftMessage.VoteResponse vote(long from, long term) {
+        return new RaftMessage.VoteResponse(envelope(from, term), VoteKind.ELECTION, Verdict.GRANTED);
     }
 
-    static RaftMessage.VoteAnswer answer(long from, long term, VoteKind kind, Verdict verdict) {
-        return new RaftMessage.VoteAnswer(envelope(from, term), kind, verdict);
+    static RaftMessage.VoteResponse answer(long from, long term, VoteKind kind, Verdict verdict) {
+        return new RaftMessage.VoteResponse(envelope(from, term), kind, verdict);
     }
 
     static RaftMessage.InstallSnapshot install(long from, long term, Snapshot snapshot) {

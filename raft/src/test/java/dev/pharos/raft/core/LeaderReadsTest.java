@@ -29,7 +29,7 @@ class LeaderReadsTest {
         assertThat(released.reads())
                 .containsExactly(new Ready.ReadGrant(Payload.utf8("a"), 1), new Ready.ReadGrant(Payload.utf8("b"), 1));
         assertThat(released.sendNow())
-                .containsExactly(new RaftMessage.ReadIndexAnswer(ExpectedReady.to(3, 1), Payload.utf8("c"), 1));
+                .containsExactly(new RaftMessage.ReadIndexResponse(ExpectedReady.to(3, 1), Payload.utf8("c"), 1));
     }
 
     @Test
@@ -89,7 +89,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void too_many_reads_are_refused_and_those_of_others_dropped() {
+    void too_many_reads_are_rejected_and_those_of_others_dropped() {
         CoreTestDriver narrow = EMPTY.with(CoreTestDriver.OPTIONS.with(new Reads(ReadMode.QUORUM, 1, 2)))
                 .leader();
         ask(narrow, "a");

@@ -273,7 +273,7 @@ class LeaderTest {
         CoreTestDriver narrow = EMPTY.with(CoreTestDriver.OPTIONS.with(new Flow(1000, 10, 1000, 10, 1000, 1000)))
                 .leader();
         assertThat(narrow.propose("123456")).isInstanceOf(ProposalOutcome.Appended.class);
-        assertThat(narrow.propose("12345")).isEqualTo(new ProposalOutcome.Refused(RejectionReason.OVERLOADED));
+        assertThat(narrow.propose("12345")).isEqualTo(new ProposalOutcome.Rejected(RejectionReason.OVERLOADED));
         assertThat(narrow.propose("1234")).isInstanceOf(ProposalOutcome.Appended.class);
         narrow.drain();
         narrow.core().step(IncomingMessages.accepted(2, 1, 2));
@@ -285,7 +285,7 @@ class LeaderTest {
         CoreTestDriver narrow = EMPTY.with(CoreTestDriver.OPTIONS.with(new Flow(1000, 10, 1000, 10, 1000, 1000)))
                 .leader();
         assertThat(narrow.propose("12345678901234567890")).isInstanceOf(ProposalOutcome.Appended.class);
-        assertThat(narrow.propose("1")).isEqualTo(new ProposalOutcome.Refused(RejectionReason.OVERLOADED));
+        assertThat(narrow.propose("1")).isEqualTo(new ProposalOutcome.Rejected(RejectionReason.OVERLOADED));
     }
 
     @Test
@@ -293,7 +293,7 @@ class LeaderTest {
         driver.core().transferLeadership(2);
         assertThat(driver.ready()).isEqualTo(ExpectedReady.now(new RaftMessage.TimeoutNow(ExpectedReady.to(2, 1))));
         assertThat(driver.core().peers().transferTarget()).isEqualTo(2);
-        assertThat(driver.propose("x")).isEqualTo(new ProposalOutcome.Refused(RejectionReason.TRANSFERRING));
+        assertThat(driver.propose("x")).isEqualTo(new ProposalOutcome.Rejected(RejectionReason.TRANSFERRING));
     }
 
     @Test

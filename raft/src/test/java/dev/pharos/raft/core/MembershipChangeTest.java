@@ -64,9 +64,9 @@ class MembershipChangeTest {
     @Test
     void second_change_waits_until_the_first_is_applied() {
         driver.propose(ADD_FOUR);
-        assertThat(driver.propose(ADD_FOUR)).isEqualTo(new ProposalOutcome.Refused(RejectionReason.CHANGE_PENDING));
+        assertThat(driver.propose(ADD_FOUR)).isEqualTo(new ProposalOutcome.Rejected(RejectionReason.CHANGE_PENDING));
         commitAll();
-        assertThat(driver.propose(ADD_FOUR)).isEqualTo(new ProposalOutcome.Refused(RejectionReason.CHANGE_PENDING));
+        assertThat(driver.propose(ADD_FOUR)).isEqualTo(new ProposalOutcome.Rejected(RejectionReason.CHANGE_PENDING));
         driver.core().membershipApplied(FOUR);
         driver.core().applied(2);
         assertThat(driver.propose(MembershipChange.single(StepKind.REMOVE, 2)))
@@ -82,7 +82,7 @@ class MembershipChangeTest {
         fresh.drain();
         fresh.core().step(IncomingMessages.vote(2, 2));
         fresh.drain();
-        assertThat(fresh.propose(ADD_FOUR)).isEqualTo(new ProposalOutcome.Refused(RejectionReason.CHANGE_PENDING));
+        assertThat(fresh.propose(ADD_FOUR)).isEqualTo(new ProposalOutcome.Rejected(RejectionReason.CHANGE_PENDING));
         fresh.core().step(IncomingMessages.accepted(2, 2, 3));
         fresh.drain();
         assertThat(fresh.core().status().membership()).isEqualTo(FOUR);
@@ -91,8 +91,8 @@ class MembershipChangeTest {
     }
 
     @Test
-    void change_that_does_not_fit_or_cannot_be_read_is_refused_and_leaves_nothing() {
-        ProposalOutcome impossible = new ProposalOutcome.Refused(RejectionReason.CHANGE_IMPOSSIBLE);
+    void change_that_does_not_fit_or_cannot_be_read_is_rejected_and_leaves_nothing() {
+        ProposalOutcome impossible = new ProposalOutcome.Rejected(RejectionReason.CHANGE_IMPOSSIBLE);
         assertThat(driver.propose(MembershipChange.LEAVE_JOINT)).isEqualTo(impossible);
         assertThat(driver.propose(MembershipChange.of(
                         new Step(StepKind.REMOVE, 1), new Step(StepKind.REMOVE, 2), new Step(StepKind.REMOVE, 3))))
@@ -106,7 +106,7 @@ class MembershipChangeTest {
     @Test
     void member_number_zero_cannot_be_added() {
         assertThat(driver.propose(MembershipChange.single(StepKind.ADD_VOTER, 0)))
-                .isEqualTo(new ProposalOutcome.Refused(RejectionReason.CHANGE_IMPOSSIBLE));
+                .isEqualTo(new ProposalOutcome.Rejected(RejectionReason.CHANGE_IMPOSSIBLE));
     }
 
     @Test
@@ -148,16 +148,16 @@ class MembershipChangeTest {
         driver.apply(List.of(IncomingMessages.entry(1, 2, explicit)));
         driver.drain();
         assertThat(driver.core().log().lastIndex()).isEqualTo(2);
-        assertThat(driver.propose(ADD_FOUR)).isEqualTo(new ProposalOutcome.Refused(RejectionReason.CHANGE_PENDING));
+        assertThat(driver.propose(ADD_FOUR)).isEqualTo(new ProposalOutcome.Rejected(RejectionReason.CHANGE_PENDING));
         assertThat(driver.propose(MembershipChange.LEAVE_JOINT)).isInstanceOf(ProposalOutcome.Appended.class);
     }
 
     @Test
     void proposals_are_rejected_after_the_removal_of_the_leader() {
         driver.propose(REMOVE_SELF);
-        ProposalOutcome refused = new ProposalOutcome.Refused(RejectionReason.LEAVING);
-        assertThat(driver.propose("x")).isEqualTo(refused);
-        assertThat(driver.propose(ADD_FOUR)).isEqualTo(refused);
+        ProposalOutcome rejected = new ProposalOutcome.Rejected(RejectionReason.LEAVING);
+        assertThat(driver.propose("x")).isEqualTo(rejected);
+        assertThat(driver.propose(ADD_FOUR)).isEqualTo(rejected);
         driver.core().step(IncomingMessages.forward(2, IncomingMessages.command("y")));
         assertThat(driver.core().log().lastIndex()).isEqualTo(2);
     }
@@ -171,7 +171,7 @@ class MembershipChangeTest {
         fresh.drain();
         fresh.core().step(IncomingMessages.vote(2, 2));
         fresh.drain();
-        assertThat(fresh.propose("x")).isEqualTo(new ProposalOutcome.Refused(RejectionReason.LEAVING));
+        assertThat(fresh.propose("x")).isEqualTo(new ProposalOutcome.Rejected(RejectionReason.LEAVING));
     }
 
     @Test

@@ -11,7 +11,7 @@ import dev.pharos.raft.model.MembershipChange.StepKind;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Proposal;
 import dev.pharos.raft.model.RaftMessage;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.model.VoteKind;
 import java.util.ArrayList;
@@ -46,19 +46,19 @@ final class RandomPeerMessages {
             case 3 -> new RaftMessage.AppendRejected(envelope, near(last.index()), position(last));
             case 4 -> new RaftMessage.Heartbeat(envelope, near(last.index()), payload());
             case 5 ->
-                new RaftMessage.HeartbeatAnswer(
+                new RaftMessage.HeartbeatResponse(
                         envelope, random.nextBoolean() ? payload() : IncomingMessages.round(near(1)));
             case 6 -> new RaftMessage.VoteRequest(envelope, KINDS[random.nextInt(KINDS.length)], position(last));
             case 7 ->
-                new RaftMessage.VoteAnswer(
+                new RaftMessage.VoteResponse(
                         envelope,
                         KINDS[random.nextInt(KINDS.length)],
-                        random.nextInt(4) == 0 ? Verdict.REFUSED : Verdict.GRANTED);
+                        random.nextInt(4) == 0 ? Verdict.REJECTED : Verdict.GRANTED);
             case 8 -> new RaftMessage.InstallSnapshot(envelope, new Snapshot(position(last), membership(), payload()));
             case 9 ->
                 random.nextBoolean() ? new RaftMessage.TimeoutNow(envelope) : new RaftMessage.TransferLeader(envelope);
             case 10 -> new RaftMessage.ReadIndexRequest(outsideTerms(envelope), payload());
-            case 11 -> new RaftMessage.ReadIndexAnswer(envelope, payload(), near(last.index()));
+            case 11 -> new RaftMessage.ReadIndexResponse(envelope, payload(), near(last.index()));
             default -> new RaftMessage.Forward(outsideTerms(envelope), List.of(proposal(), proposal()));
         };
     }

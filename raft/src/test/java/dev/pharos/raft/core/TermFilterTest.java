@@ -9,7 +9,7 @@ import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.RaftEvent.ImpossibleMessage;
 import dev.pharos.raft.model.RaftMessage;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.model.VoteKind;
 import java.util.List;
@@ -22,7 +22,7 @@ class TermFilterTest {
                 IncomingMessages.heartbeat(2, 0, 0),
                 IncomingMessages.vote(2, 0),
                 IncomingMessages.accepted(2, 0, 0),
-                new RaftMessage.ReadIndexAnswer(IncomingMessages.envelope(2, 0), Payload.EMPTY, 1),
+                new RaftMessage.ReadIndexResponse(IncomingMessages.envelope(2, 0), Payload.EMPTY, 1),
                 new RaftMessage.TimeoutNow(IncomingMessages.envelope(2, 0)))) {
             CoreTestDriver driver = EMPTY.follower();
             driver.core().step(message);
@@ -56,7 +56,7 @@ class TermFilterTest {
         CoreTestDriver driver = EMPTY.in(2, 0, 0).followerOfTwo();
         driver.core().step(IncomingMessages.voteRequest(3, 1, VoteKind.PRE_VOTE, new EntryId(9, 9)));
         assertThat(driver.ready())
-                .isEqualTo(ExpectedReady.now(ExpectedReady.answer(3, 2, VoteKind.PRE_VOTE, Verdict.REFUSED)));
+                .isEqualTo(ExpectedReady.now(ExpectedReady.answer(3, 2, VoteKind.PRE_VOTE, Verdict.REJECTED)));
     }
 
     @Test
@@ -70,7 +70,7 @@ class TermFilterTest {
                 IncomingMessages.install(3, 1, CoreTestDriver.snapshot(1, 5)),
                 new RaftMessage.TimeoutNow(IncomingMessages.envelope(3, 1)),
                 new RaftMessage.TransferLeader(IncomingMessages.envelope(3, 1)),
-                new RaftMessage.ReadIndexAnswer(IncomingMessages.envelope(3, 1), Payload.EMPTY, 5))) {
+                new RaftMessage.ReadIndexResponse(IncomingMessages.envelope(3, 1), Payload.EMPTY, 5))) {
             CoreTestDriver driver = EMPTY.in(2, 0, 0).followerOfTwo();
             driver.core().step(message);
             assertThat(driver.ready()).isEqualTo(ExpectedReady.NOTHING);
@@ -86,7 +86,7 @@ class TermFilterTest {
                         ExpectedReady.write(ExpectedReady.write(
                                 3,
                                 new HardState(5, 0, 1),
-                                new RaftMessage.HeartbeatAnswer(ExpectedReady.to(3, 5), Payload.EMPTY))),
+                                new RaftMessage.HeartbeatResponse(ExpectedReady.to(3, 5), Payload.EMPTY))),
                         ExpectedReady.told(ExpectedReady.role(RoleName.FOLLOWER, 5, 3))));
     }
 
@@ -105,7 +105,7 @@ class TermFilterTest {
         CoreTestDriver driver = EMPTY.followerOfTwo();
         driver.core().step(IncomingMessages.answer(3, 9, VoteKind.PRE_VOTE, Verdict.GRANTED));
         assertThat(driver.ready()).isEqualTo(ExpectedReady.NOTHING);
-        driver.core().step(IncomingMessages.answer(3, 9, VoteKind.PRE_VOTE, Verdict.REFUSED));
+        driver.core().step(IncomingMessages.answer(3, 9, VoteKind.PRE_VOTE, Verdict.REJECTED));
         assertThat(driver.core().status().term()).isEqualTo(9);
     }
 

@@ -30,7 +30,7 @@ class EntryWindowTest {
     }
 
     @Test
-    void entry_that_leaves_a_gap_or_overlaps_is_refused() {
+    void entry_that_leaves_a_gap_or_overlaps_is_rejected() {
         EntryWindow window = new EntryWindow(7);
         assertThatThrownBy(() -> window.append(Logs.entry(1, 7))).isInstanceOf(InvariantViolationException.class);
         assertThatThrownBy(() -> window.append(Logs.entry(1, 9))).isInstanceOf(InvariantViolationException.class);

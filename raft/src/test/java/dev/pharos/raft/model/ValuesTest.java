@@ -48,14 +48,14 @@ class ValuesTest {
     }
 
     @Test
-    void entry_type_of_an_unknown_number_is_refused() {
+    void entry_type_of_an_unknown_number_is_rejected() {
         assertThat(EntryType.numbered(1)).isEqualTo(EntryType.CHANGE);
         assertThatIllegalArgumentException().isThrownBy(() -> EntryType.numbered(3));
         assertThatIllegalArgumentException().isThrownBy(() -> EntryType.numbered(-1));
     }
 
     @Test
-    void options_that_cannot_work_are_refused() {
+    void options_that_cannot_work_are_rejected() {
         RaftOptions defaults = RaftOptions.defaults();
         assertThatIllegalArgumentException().isThrownBy(() -> new Timing(10, 0, PreVote.ON));
         assertThatIllegalArgumentException().isThrownBy(() -> new Timing(3, 3, PreVote.ON));

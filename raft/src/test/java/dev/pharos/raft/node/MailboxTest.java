@@ -26,7 +26,7 @@ class MailboxTest {
     }
 
     @Test
-    void full_mailbox_refuses_offers_but_not_puts() {
+    void full_mailbox_rejects_offers_but_not_puts() {
         assertThat(mailbox.offer(1)).isTrue();
         assertThat(mailbox.offer(2)).isTrue();
         assertThat(mailbox.offer(3)).isFalse();

@@ -55,7 +55,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void too_many_are_refused_until_one_is_answered() {
+    void too_many_are_rejected_until_one_is_answered() {
         for (long id = 1; id <= CAPACITY; id++) {
             assertThat(proposals.register(id)).isNotDone();
         }

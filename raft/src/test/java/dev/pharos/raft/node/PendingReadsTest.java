@@ -141,7 +141,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void too_many_reads_are_refused() {
+    void too_many_reads_are_rejected() {
         for (int i = 0; i < CAPACITY; i++) {
             assertThat(add(0)).isNotDone();
         }

@@ -71,7 +71,7 @@ class QuietProposalTest {
     }
 
     @Test
-    void quiet_proposals_of_a_stopped_member_are_refused() throws Exception {
+    void quiet_proposals_of_a_stopped_member_are_rejected() throws Exception {
         node.close();
         PendingProposalsTest.assertFailed(quietly(1), NodeStoppedException.class);
     }

@@ -205,7 +205,7 @@ class RaftNodeEndTest {
     }
 
     @Test
-    void proposals_beyond_the_bound_are_refused_and_the_rest_is_executed() throws Exception {
+    void proposals_beyond_the_bound_are_rejected_and_the_rest_is_executed() throws Exception {
         int bound = 500;
         NodeOptions narrow = new NodeOptions(bound, 65_536, 50_000, 10_000, LiveGroup.NO_SNAPSHOTS);
         try (LiveGroup group = new LiveGroup(folder, 1, LiveGroup.RAFT, narrow)) {
@@ -229,7 +229,7 @@ class RaftNodeEndTest {
     }
 
     @Test
-    void full_mailbox_refuses_proposals_and_reads() throws Exception {
+    void full_mailbox_rejects_proposals_and_reads() throws Exception {
         NodeOptions narrow = new NodeOptions(50_000, 10, 50_000, 10_000, LiveGroup.NO_SNAPSHOTS);
         try (LiveGroup group = new LiveGroup(folder, 1, LiveGroup.RAFT, narrow)) {
             group.commit();
@@ -238,14 +238,14 @@ class RaftNodeEndTest {
                 futures.add(propose(group, 1, 0));
                 futures.add(group.node(1).readIndex());
             }
-            int refused = 0;
+            int rejected = 0;
             for (CompletableFuture<?> future : futures) {
                 Throwable reason = reasonOf(future);
                 assertThat(reason == null || reason instanceof OverloadedException)
                         .isTrue();
-                refused += reason == null ? 0 : 1;
+                rejected += reason == null ? 0 : 1;
             }
-            assertThat(refused).isPositive();
+            assertThat(rejected).isPositive();
         }
     }
 

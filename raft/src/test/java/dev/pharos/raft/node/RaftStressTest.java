@@ -108,7 +108,7 @@ class RaftStressTest {
                     request -> futures.put(request, node.propose(request, RecordingStateMachine.command(request, 16))));
             window.clear();
             for (Map.Entry<Long, CompletableFuture<Integer>> command : futures.entrySet()) {
-                if (isRefused(command.getKey(), command.getValue())) {
+                if (isRejected(command.getKey(), command.getValue())) {
                     window.add(command.getKey());
                 }
             }
@@ -119,7 +119,7 @@ class RaftStressTest {
         return null;
     }
 
-    private boolean isRefused(long request, CompletableFuture<Integer> future)
+    private boolean isRejected(long request, CompletableFuture<Integer> future)
             throws InterruptedException, TimeoutException {
         try {
             future.get(GroupObserver.TIMEOUT.toSeconds(), TimeUnit.SECONDS);

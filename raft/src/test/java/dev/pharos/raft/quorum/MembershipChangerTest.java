@@ -96,23 +96,23 @@ class MembershipChangerTest {
     @Test
     void joint_configuration_takes_no_change_but_its_end() {
         Membership joint = taken(THREE, add(4), remove(1));
-        assertRefused(joint, MembershipChange.of(add(5)), "the configuration is joint already");
-        assertRefused(joint, MembershipChange.of(add(5), add(6)), "the configuration is joint already");
+        assertRejected(joint, MembershipChange.of(add(5)), "the configuration is joint already");
+        assertRejected(joint, MembershipChange.of(add(5), add(6)), "the configuration is joint already");
         assertThat(left(joint)).isEqualTo(Membership.ofVoters(2, 3, 4));
     }
 
     @Test
     void configuration_that_is_not_joint_cannot_be_left() {
-        assertRefused(THREE, MembershipChange.LEAVE_JOINT, "the configuration is not joint");
+        assertRejected(THREE, MembershipChange.LEAVE_JOINT, "the configuration is not joint");
     }
 
     @Test
     void the_last_voter_cannot_be_removed() {
         Membership one = Membership.ofVoters(1);
-        assertRefused(one, MembershipChange.of(remove(1)), "nobody would be left to vote");
-        assertRefused(one, MembershipChange.of(learner(1)), "nobody would be left to vote");
-        assertRefused(one, MembershipChange.of(remove(1), learner(2)), "nobody would be left to vote");
-        assertRefused(Membership.EMPTY, MembershipChange.of(learner(1)), "nobody would be left to vote");
+        assertRejected(one, MembershipChange.of(remove(1)), "nobody would be left to vote");
+        assertRejected(one, MembershipChange.of(learner(1)), "nobody would be left to vote");
+        assertRejected(one, MembershipChange.of(remove(1), learner(2)), "nobody would be left to vote");
+        assertRejected(Membership.EMPTY, MembershipChange.of(learner(1)), "nobody would be left to vote");
         assertThat(taken(Membership.EMPTY, add(1))).isEqualTo(one);
     }
 
@@ -126,7 +126,7 @@ class MembershipChangerTest {
                 MembershipChange change = randomChange(random);
                 Outcome outcome = MembershipChanger.apply(present, change);
                 Membership next = outcome.membership();
-                if (outcome.refusal().isPresent()) {
+                if (outcome.rejection().isPresent()) {
                     assertThat(next).isEqualTo(present);
                 }
                 assertThat(next.voters().isEmpty()).isFalse();
@@ -184,19 +184,19 @@ class MembershipChangerTest {
 
     private static Membership taken(Membership present, Step... steps) {
         Outcome outcome = MembershipChanger.apply(present, MembershipChange.of(steps));
-        assertThat(outcome.refusal()).isEmpty();
+        assertThat(outcome.rejection()).isEmpty();
         return outcome.membership();
     }
 
     private static Membership left(Membership joint) {
         Outcome outcome = MembershipChanger.apply(joint, MembershipChange.LEAVE_JOINT);
-        assertThat(outcome.refusal()).isEmpty();
+        assertThat(outcome.rejection()).isEmpty();
         return outcome.membership();
     }
 
-    private static void assertRefused(Membership present, MembershipChange change, String reason) {
+    private static void assertRejected(Membership present, MembershipChange change, String reason) {
         Outcome outcome = MembershipChanger.apply(present, change);
-        assertThat(outcome.refusal()).contains(reason);
+        assertThat(outcome.rejection()).contains(reason);
         assertThat(outcome.membership()).isEqualTo(present);
     }
 

@@ -111,11 +111,11 @@ class QuorumTest {
     void first_answer_of_a_voter_counts() {
         VoteTally tally = new VoteTally();
         tally.grant(1);
-        tally.refuse(1);
-        tally.refuse(2);
+        tally.reject(1);
+        tally.reject(2);
         tally.grant(2);
         assertThat(tally.ballotOf(1)).isEqualTo(Ballot.GRANTED);
-        assertThat(tally.ballotOf(2)).isEqualTo(Ballot.REFUSED);
+        assertThat(tally.ballotOf(2)).isEqualTo(Ballot.REJECTED);
         assertThat(tally.ballotOf(3)).isEqualTo(Ballot.MISSING);
     }
 
@@ -166,7 +166,7 @@ class QuorumTest {
         boolean[] max = new boolean[ballots.length];
         boolean[] min = new boolean[ballots.length];
         for (int i = 0; i < ballots.length; i++) {
-            max[i] = BALLOTS[(int) ballots[i]] != Ballot.REFUSED;
+            max[i] = BALLOTS[(int) ballots[i]] != Ballot.REJECTED;
             min[i] = BALLOTS[(int) ballots[i]] == Ballot.GRANTED;
         }
         if (wins(membership.voters(), min) && wins(membership.outgoing(), min)) {
@@ -208,7 +208,7 @@ class QuorumTest {
         for (int i = 0; i < ballots.length; i++) {
             switch (BALLOTS[(int) ballots[i]]) {
                 case GRANTED -> tally.grant(i + 1L);
-                case REFUSED -> tally.refuse(i + 1L);
+                case REJECTED -> tally.reject(i + 1L);
                 case MISSING -> {}
             }
         }

@@ -39,7 +39,7 @@ final class Scenario {
         Arguments arguments = new Arguments(words.subList(1, words.size()));
         try {
             Commands.named(words.get(0)).run(group, arguments, transcript);
-            arguments.refuseUnknownOptions();
+            arguments.rejectUnknownOptions();
         } catch (RuntimeException failure) {
             throw new AssertionError(
                     "block at line " + block.line() + ", \"" + line + "\": " + failure.getMessage(), failure);

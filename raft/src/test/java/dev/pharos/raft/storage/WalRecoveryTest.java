@@ -172,39 +172,39 @@ class WalRecoveryTest {
     }
 
     @Test
-    void gap_between_entries_is_refused_with_file_and_offset() {
+    void gap_between_entries_is_rejected_with_file_and_offset() {
         write(out -> {
             out.entry(entry(1, 1));
             out.entry(entry(1, 3));
         });
-        assertRefused("leaves a gap");
+        assertRejected("leaves a gap");
     }
 
     @Test
-    void huge_and_negative_indexes_are_refused_without_allocating() {
+    void huge_and_negative_indexes_are_rejected_without_allocating() {
         for (long index : new long[] {Long.MAX_VALUE, Long.MIN_VALUE, -1, 0, 1L << 40}) {
             write(out -> out.entry(entry(1, index)));
-            assertRefused(index <= 0 ? "impossible position" : "leaves a gap");
+            assertRejected(index <= 0 ? "impossible position" : "leaves a gap");
         }
     }
 
     @Test
-    void commit_index_after_the_last_entry_is_refused() {
+    void commit_index_after_the_last_entry_is_rejected() {
         write(out -> {
             out.entry(entry(1, 1));
             out.hardState(new HardState(1, 1, 2));
         });
-        assertRefused("2 is committed");
+        assertRejected("2 is committed");
     }
 
     @Test
-    void marker_without_a_usable_snapshot_that_the_log_needs_is_refused() {
+    void marker_without_a_usable_snapshot_that_the_log_needs_is_rejected() {
         write(out -> {
             out.entry(entry(1, 1));
             out.marker(new SnapshotMarker(new EntryId(2, 50), Membership.ofVoters(7)));
             out.entry(entry(2, 51));
         });
-        assertRefused("cannot be used");
+        assertRejected("cannot be used");
     }
 
     @Test
@@ -218,7 +218,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void missing_and_foreign_segments_are_refused() {
+    void missing_and_foreign_segments_are_rejected() {
         fillThreeSegments(log, IDENTITY);
         List<String> segments = log.list();
         String middle = segments.get(1);
@@ -236,7 +236,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void damage_that_could_be_torn_is_refused_by_name_in_all_but_the_newest_segment() {
+    void damage_that_could_be_torn_is_rejected_by_name_in_all_but_the_newest_segment() {
         fillThreeSegments(log, IDENTITY);
         String older = log.list().get(1);
         for (int from : new int[] {256, 400}) {
@@ -316,7 +316,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void second_opener_is_refused_until_the_first_is_done() {
+    void second_opener_is_rejected_until_the_first_is_done() {
         MemberStorage first = storage();
         assertThatThrownBy(this::storage).isInstanceOf(StorageException.class).hasMessageContaining("in use");
         first.close();
@@ -358,7 +358,7 @@ class WalRecoveryTest {
         }
     }
 
-    private void assertRefused(String reason) {
+    private void assertRejected(String reason) {
         assertThatThrownBy(this::recover)
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining(FIRST + ", byte ")

@@ -147,7 +147,7 @@ class WriteAheadLogTest {
     }
 
     @Test
-    void closed_log_refuses_work_and_is_closed_once() {
+    void closed_log_rejects_work_and_is_closed_once() {
         WriteAheadLog log = create(4096);
         log.close();
         log.close();

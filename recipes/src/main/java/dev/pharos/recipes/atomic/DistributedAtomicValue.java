@@ -400,7 +400,7 @@ public final class DistributedAtomicValue<T> {
         private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
         private final FairTurn turn = new FairTurn(key.client());
         private int attempts;
-        private boolean isAdditionRefused;
+        private boolean isAdditionRejected;
 
         OptimisticUpdate(UnaryOperator<Optional<Bytes>> transform) {
             this.transform = transform;
@@ -429,13 +429,13 @@ public final class DistributedAtomicValue<T> {
                 return start();
             }
             return key.add(addend, known)
-                    .exceptionallyCompose(this::noteRefusal)
+                    .exceptionallyCompose(this::noteRejection)
                     .thenCompose(sum -> {
                         if (sum.isPresent()) {
                             Optional<Bytes> unused =
                                     transform.apply(Optional.of(OptimisticKey.encode(sum.getAsLong() - addend)));
                             return done();
-                        } else if (isAdditionRefused) {
+                        } else if (isAdditionRejected) {
                             return start();
                         }
                         attempts++;
@@ -446,11 +446,11 @@ public final class DistributedAtomicValue<T> {
         }
 
         /** An older member does not know the call, and none accepts a very long key. */
-        private CompletableFuture<OptionalLong> noteRefusal(Throwable failure) {
-            isAdditionRefused = CompletionCause.of(failure) instanceof CallFailedException call
+        private CompletableFuture<OptionalLong> noteRejection(Throwable failure) {
+            isAdditionRejected = CompletionCause.of(failure) instanceof CallFailedException call
                     && call.outcome() == CallFailedException.Outcome.NOT_APPLIED
-                    && call.isRefusal();
-            return isAdditionRefused
+                    && call.isRejection();
+            return isAdditionRejected
                     ? CompletableFuture.completedFuture(OptionalLong.empty())
                     : CompletableFuture.failedFuture(failure);
         }

@@ -110,7 +110,7 @@ public final class PrefixCache implements AutoCloseable {
      */
     private volatile long currentAt;
 
-    private volatile Optional<CallFailedException> refusal = Optional.empty();
+    private volatile Optional<CallFailedException> rejection = Optional.empty();
     private volatile boolean closed;
 
     @GuardedBy("this")
@@ -204,7 +204,7 @@ public final class PrefixCache implements AutoCloseable {
 
         @Override
         public void onEnd(CallFailedException reason) {
-            onRefused(reason);
+            onRejected(reason);
         }
     }
 
@@ -360,13 +360,13 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /** A password or a permission can be corrected while the program runs, so a refusal isn't final. */
-    private void onRefused(CallFailedException reason) {
+    private void onRejected(CallFailedException reason) {
         if (reason.isClientClosed()) {
             return;
         }
         String message = String.valueOf(reason.getMessage());
-        if (!refusal().equals(Optional.of(message))) {
-            refusal = Optional.of(reason);
+        if (!rejection().equals(Optional.of(message))) {
+            rejection = Optional.of(reason);
             LOG.log(System.Logger.Level.WARNING, "can''t follow the keys of {0}, still trying: {1}", prefix, message);
         }
         CompletableFuture.delayedExecutor(MIN_CHECK_SECONDS, TimeUnit.SECONDS, callbacks)
@@ -374,8 +374,8 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /** Returns the reason, such as a missing permission, if the servers currently reject the cache's requests. */
-    public Optional<String> refusal() {
-        return refusal.map(Throwable::getMessage);
+    public Optional<String> rejection() {
+        return rejection.map(Throwable::getMessage);
     }
 
     /** Opens a cache without waiting for its contents; see {@link #ready}. */
@@ -466,9 +466,9 @@ public final class PrefixCache implements AutoCloseable {
 
     /** Asynchronous variant of {@link #sync}. */
     public CompletableFuture<PrefixSnapshot> syncAsync() {
-        Optional<CallFailedException> refused = refusal;
-        if (refused.isPresent()) {
-            return CompletableFuture.failedFuture(refused.get());
+        Optional<CallFailedException> rejected = rejection;
+        if (rejected.isPresent()) {
+            return CompletableFuture.failedFuture(rejected.get());
         }
         long requestedAt = System.nanoTime();
         Watcher asked = watcher;
@@ -528,7 +528,7 @@ public final class PrefixCache implements AutoCloseable {
         file.ifPresent(cacheFile -> cacheFile.schedule(this::toSave));
         listeners.forEach(listener -> callbacks.execute(() -> listener.accept(update)));
         if (isComplete) {
-            refusal = Optional.empty();
+            rejection = Optional.empty();
             setCurrentAt(openedAt);
             callbacks.execute(() -> ready.complete(update.after()));
         }

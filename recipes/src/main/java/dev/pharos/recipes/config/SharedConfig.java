@@ -3,7 +3,7 @@ package dev.pharos.recipes.config;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.formats.internal.config.ConfigEntry;
-import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.InvalidConfigException;
 import dev.pharos.recipes.internal.config.ConfigFollower;
 import dev.pharos.recipes.internal.config.ConfigScope;
@@ -71,9 +71,9 @@ public final class SharedConfig<T> implements AutoCloseable {
         if (application.isEmpty()) {
             throw new IllegalArgumentException("the name of an application must not be empty; use one such as orders");
         }
-        ConfigFolder folder = new ConfigFolder(options.prefix());
+        ConfigKeys folder = new ConfigKeys(options.prefix());
         List<ConfigScope> scopes =
-                ConfigScope.all(folder, List.of(ConfigFolder.SHARED_APPLICATION, application), options.profiles(), ",");
+                ConfigScope.all(folder, List.of(ConfigKeys.SHARED_APPLICATION, application), options.profiles(), ",");
         Function<SortedMap<String, ConfigEntry>, T> bind =
                 files -> bind(binder, new ConfigValues(scopes, options.profiles(), files), files.keySet());
         ConfigFollower follower = new ConfigFollower(

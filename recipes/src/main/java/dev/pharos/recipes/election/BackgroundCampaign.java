@@ -120,7 +120,7 @@ final class BackgroundCampaign {
         CompletableFuture<Void> workDone = work.apply(leadership);
         whenDone(
                 workDone.exceptionally(reportedBelow -> null)
-                        .thenCompose(done -> leadership.resignAsync().exceptionally(refused -> null))
+                        .thenCompose(done -> leadership.resignAsync().exceptionally(rejected -> null))
                         .thenCompose(resigned -> workDone),
                 (done, failure) -> afterLeadership(failure));
     }

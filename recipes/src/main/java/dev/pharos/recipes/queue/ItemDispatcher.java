@@ -58,7 +58,7 @@ final class ItemDispatcher {
     /** In a busy queue the next item comes within this time, so its consumers never join the idle ones. */
     private static final long SERVER_WAIT_MILLIS = 50;
 
-    private static final long AFTER_REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long AFTER_REJECTION_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** About what an item takes besides its value. */
     private static final long KEY_BYTES = 80;
@@ -79,7 +79,7 @@ final class ItemDispatcher {
 
     private boolean running;
     private long lastValueBytes;
-    private long refusedAt = System.nanoTime() - 2 * AFTER_REFUSAL_NANOS;
+    private long rejectedAt = System.nanoTime() - 2 * AFTER_REJECTION_NANOS;
 
     /** The failure of a claim that is being cancelled. Another claim could overtake its items until that is done. */
     private @Nullable Throwable unknownClaim;
@@ -173,7 +173,7 @@ final class ItemDispatcher {
         boolean mustShare = watcher.isWaiting() && requests.size() > 1;
         return !mustShare
                 && wantedFromServer() * (lastValueBytes + KEY_BYTES) <= Multiplexing.MAX_CLAIM_BYTES
-                && System.nanoTime() - refusedAt > AFTER_REFUSAL_NANOS
+                && System.nanoTime() - rejectedAt > AFTER_REJECTION_NANOS
                 && context.client().hasOwnCalls();
     }
 
@@ -217,7 +217,7 @@ final class ItemDispatcher {
         if (unknownClaim != null || context.session().isTransient(reason)) {
             handleFailure(reason);
         } else {
-            refusedAt = System.nanoTime();
+            rejectedAt = System.nanoTime();
             readQueue(true);
         }
     }

@@ -88,9 +88,9 @@ public final class PersistentKey implements AutoCloseable {
     private boolean writing;
 
     /** Why the servers have refused the last write. */
-    private Optional<String> writeRefusal = Optional.empty();
+    private Optional<String> writeRejection = Optional.empty();
 
-    private volatile Runnable refusalListener = () -> {};
+    private volatile Runnable rejectionListener = () -> {};
     private boolean hasSnapshot;
 
     /** The revision of the last change that the watch has reported. */
@@ -132,7 +132,7 @@ public final class PersistentKey implements AutoCloseable {
 
             @Override
             public void onRequestFailed() {
-                refusalListener.run();
+                rejectionListener.run();
             }
 
             @Override
@@ -204,38 +204,40 @@ public final class PersistentKey implements AutoCloseable {
      * missing or the store is full. In that case, the key may be missing or have an older value. The request is retried
      * every few seconds.
      */
-    public synchronized Optional<String> refusal() {
-        return lease == null ? session.refusal() : writeRefusal.filter(reason -> state == PersistentKeyState.PENDING);
+    public synchronized Optional<String> rejection() {
+        return lease == null
+                ? session.rejection()
+                : writeRejection.filter(reason -> state == PersistentKeyState.PENDING);
     }
 
     /**
-     * Sets what runs, on a callback thread, when {@link #refusal} may have changed.
+     * Sets what runs, on a callback thread, when {@link #rejection} may have changed.
      *
      * @hidden
      */
     @Internal
-    public void onRefusalChange(Runnable listener) {
-        refusalListener = listener;
+    public void onRejectionChange(Runnable listener) {
+        rejectionListener = listener;
     }
 
     private void noteOutcome(@Nullable Throwable failure) {
-        Optional<String> refusal = Optional.ofNullable(failure)
+        Optional<String> rejection = Optional.ofNullable(failure)
                 .map(CompletionCause::of)
-                .filter(cause -> cause instanceof CallFailedException call && call.isRefusal())
+                .filter(cause -> cause instanceof CallFailedException call && call.isRejection())
                 .map(Throwable::getMessage);
-        if (refusal.isPresent() != writeRefusal.isPresent()) {
-            if (refusal.isPresent()) {
+        if (rejection.isPresent() != writeRejection.isPresent()) {
+            if (rejection.isPresent()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "the cluster refuses {0}; still trying: {1}",
                         tracker.key.toUtf8(),
-                        refusal.get());
+                        rejection.get());
             } else if (failure == null) {
                 LOG.log(System.Logger.Level.INFO, "the cluster accepts {0} again", tracker.key.toUtf8());
             }
-            callbacks.execute(() -> refusalListener.run());
+            callbacks.execute(() -> rejectionListener.run());
         }
-        writeRefusal = refusal;
+        writeRejection = rejection;
     }
 
     /** The lease may already report its loss before the listener is called. */

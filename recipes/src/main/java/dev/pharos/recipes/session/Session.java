@@ -320,7 +320,7 @@ public final class Session implements AutoCloseable {
     private void onRequestFailed(Throwable cause) {
         SessionLostException reason =
                 new SessionLostException("the session has no lease: " + cause.getMessage(), cause);
-        if (isRefusal(reason) && refusal().isEmpty()) {
+        if (isRejection(reason) && rejection().isEmpty()) {
             LOG.log(System.Logger.Level.WARNING, "the cluster refuses a lease; still trying: {0}", cause.getMessage());
         }
         CompletableFuture<KeepAliveLease> failed;
@@ -332,14 +332,14 @@ public final class Session implements AutoCloseable {
         failed.completeExceptionally(reason);
     }
 
-    private static boolean isRefusal(SessionLostException failure) {
-        return failure.getCause() instanceof CallFailedException call && call.isRefusal();
+    private static boolean isRejection(SessionLostException failure) {
+        return failure.getCause() instanceof CallFailedException call && call.isRejection();
     }
 
     /** Returns the servers' reason if they have refused the last request for a lease. */
-    Optional<String> refusal() {
+    Optional<String> rejection() {
         return requestFailure()
-                .filter(Session::isRefusal)
+                .filter(Session::isRejection)
                 .map(Throwable::getCause)
                 .map(Throwable::getMessage);
     }

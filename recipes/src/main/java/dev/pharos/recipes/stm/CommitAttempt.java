@@ -143,15 +143,15 @@ final class CommitAttempt {
         return readSet.contains(key) && (write.getValue().value().isPresent() || readSet.modRevision(key) > 0);
     }
 
-    private WriteConflict conflict(Set<Bytes> checked, TxnResult refusal) {
-        if (!guards.isEmpty() && !refusal.txn(checked.size()).succeeded()) {
+    private WriteConflict conflict(Set<Bytes> checked, TxnResult rejection) {
+        if (!guards.isEmpty() && !rejection.txn(checked.size()).succeeded()) {
             throw new GuardFailedException();
         }
         List<Bytes> written = new ArrayList<>();
         Map<Bytes, GetResult> now = new HashMap<>();
         int index = 0;
         for (Bytes key : checked) {
-            GetResult response = refusal.get(index++);
+            GetResult response = rejection.get(index++);
             long writtenAt = response.first().map(KeyValue::modRevision).orElse(0L);
             if (readSet.contains(key) ? writtenAt != readSet.modRevision(key) : writtenAt > readSet.revision()) {
                 written.add(key);

@@ -45,7 +45,7 @@ final class TopicConsumer {
     private final TopicStorage storage;
     private final TopicListener listener;
     private final LongConsumer onDelivered;
-    private final Consumer<Throwable> onRefused;
+    private final Consumer<Throwable> onRejected;
     private final TopicPageReader reader;
     private final Executor thread;
 
@@ -62,14 +62,14 @@ final class TopicConsumer {
      * Creates a consumer, which does nothing before {@link #start}.
      *
      * @param onDelivered called with the offset up to which everything was delivered
-     * @param onRefused called with the reason if the servers refuse
+     * @param onRejected called with the reason if the servers refuse
      */
     TopicConsumer(
-            TopicStorage storage, TopicListener listener, LongConsumer onDelivered, Consumer<Throwable> onRefused) {
+            TopicStorage storage, TopicListener listener, LongConsumer onDelivered, Consumer<Throwable> onRejected) {
         this.storage = storage;
         this.listener = listener;
         this.onDelivered = onDelivered;
-        this.onRefused = onRefused;
+        this.onRejected = onRejected;
         this.reader = new TopicPageReader();
         this.thread = storage.client().dispatcher().serialExecutor();
     }
@@ -98,7 +98,7 @@ final class TopicConsumer {
     private void fail(Throwable reason) {
         if (!stopped) {
             detach(stop());
-            onRefused.accept(reason);
+            onRejected.accept(reason);
         }
     }
 

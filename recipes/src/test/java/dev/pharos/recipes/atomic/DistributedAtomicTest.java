@@ -168,12 +168,12 @@ final class DistributedAtomicTest extends SharedServerTestBase {
     void an_exception_of_a_change_affects_only_its_caller() {
         DistributedAtomicValue<String> value = DistributedAtomicValue.ofString(client, "motto");
         CompletableFuture<String> first = value.updateAndGetAsync("", old -> old + "a");
-        CompletableFuture<String> refused = value.updateAndGetAsync("", old -> {
+        CompletableFuture<String> rejected = value.updateAndGetAsync("", old -> {
             throw new IllegalArgumentException("no");
         });
         CompletableFuture<String> last = value.updateAndGetAsync("", old -> old + "b");
         assertThat(first.join()).isEqualTo("a");
-        assertThatThrownBy(refused::join).hasRootCauseInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(rejected::join).hasRootCauseInstanceOf(IllegalArgumentException.class);
         assertThat(last.join()).isEqualTo("ab");
     }
 

@@ -88,7 +88,7 @@ final class SharedConfigTest extends OwnServerTestBase {
     }
 
     @Test
-    void a_bad_change_is_refused_as_a_whole_also_by_the_next_start() throws IOException {
+    void a_bad_change_is_rejected_as_a_whole_also_by_the_next_start() throws IOException {
         client.kv().put("config/orders/days", "1");
         try (SharedConfig<Shipping> config = open(client)) {
             client.kv().commit(Txn.of(Put.of("config/orders/days", "two"), Put.of("config/orders/city", "Bern")));

@@ -49,10 +49,10 @@ public final class BackupArchive implements AutoCloseable {
     private static final int MAX_CHANGES_BYTES = 256 << 20;
 
     private final ObjectStore store;
-    private final PieceCodec codec;
-    private final WorkFolder work;
+    private final BackupFileCodec codec;
+    private final WorkDirectory work;
 
-    private BackupArchive(ObjectStore store, PieceCodec codec, WorkFolder work) {
+    private BackupArchive(ObjectStore store, BackupFileCodec codec, WorkDirectory work) {
         this.store = store;
         this.codec = codec;
         this.work = work;
@@ -60,15 +60,16 @@ public final class BackupArchive implements AutoCloseable {
 
     /** Opens the archive in a place: a directory, or {@code s3://BUCKET/FOLDER}. */
     public static BackupArchive open(
-            String place, Optional<Path> keyFile, Map<String, String> environment, WorkFolder work) throws IOException {
-        PieceCodec codec = new PieceCodec(keyFile);
+            String place, Optional<Path> keyFile, Map<String, String> environment, WorkDirectory work)
+            throws IOException {
+        BackupFileCodec codec = new BackupFileCodec(keyFile);
         if (place.startsWith(S3Store.SCHEME)) {
             return new BackupArchive(new S3Store(ByteText.toUnicode(place), environment), codec, work);
         }
         if (place.contains("://") || place.startsWith("s3:") || Files.isRegularFile(RawProcessArguments.path(place))) {
             throw new IllegalArgumentException("a backup is in a directory or at s3://BUCKET/FOLDER, not at " + place);
         }
-        return new BackupArchive(new FolderStore(RawProcessArguments.path(place)), codec, work);
+        return new BackupArchive(new DirectoryStore(RawProcessArguments.path(place)), codec, work);
     }
 
     /**
@@ -76,8 +77,8 @@ public final class BackupArchive implements AutoCloseable {
      *
      * @throws IllegalStateException if they are of several backups, since nothing tells which is the right one
      */
-    public List<Piece> snapshots() throws IOException {
-        List<Piece> snapshots = list("snapshots", "");
+    public List<BackupFile> snapshots() throws IOException {
+        List<BackupFile> snapshots = list("snapshots", "");
         Map<String, String> backups = new TreeMap<>();
         snapshots.forEach(piece -> backups.put(
                 piece.backupId(),
@@ -91,17 +92,17 @@ public final class BackupArchive implements AutoCloseable {
     }
 
     /** Returns the changes of a series that end at a revision or later, in order. */
-    public List<Piece> changes(String series, long fromRevision) throws IOException {
-        return list("changes/" + series, Piece.digits(fromRevision)).stream()
-                .sorted(Comparator.comparingLong(Piece::number))
+    public List<BackupFile> changes(String series, long fromRevision) throws IOException {
+        return list("changes/" + series, BackupFile.digits(fromRevision)).stream()
+                .sorted(Comparator.comparingLong(BackupFile::number))
                 .toList();
     }
 
     /** Returns the last of these changes that a snapshot leads to without a missing file, or the snapshot itself. */
-    public static Piece reach(Piece snapshot, List<Piece> changes) {
-        Piece last = snapshot;
+    public static BackupFile reach(BackupFile snapshot, List<BackupFile> changes) {
+        BackupFile last = snapshot;
         for (int index = 0; index < changes.size(); index++) {
-            Piece piece = changes.get(index);
+            BackupFile piece = changes.get(index);
             if (piece.revision() > snapshot.revision() || piece.time().isAfter(snapshot.time())) {
                 if (index > 0 && piece.number() > changes.get(index - 1).number() + 1) {
                     break;
@@ -112,23 +113,23 @@ public final class BackupArchive implements AutoCloseable {
         return last;
     }
 
-    private List<Piece> list(String folder, String after) throws IOException {
+    private List<BackupFile> list(String folder, String after) throws IOException {
         return store.list(folder, after).stream()
-                .flatMap(name -> Piece.parse(folder + "/" + name).stream())
+                .flatMap(name -> BackupFile.parse(folder + "/" + name).stream())
                 .toList();
     }
 
     /** Returns the piece that was written last; nothing if there is no note of it. */
-    public Optional<Piece> latest() throws IOException {
+    public Optional<BackupFile> latest() throws IOException {
         try {
-            return Piece.parse(new String(read(LATEST), UTF_8));
+            return BackupFile.parse(new String(read(LATEST), UTF_8));
         } catch (NoSuchFileException missing) {
             return Optional.empty();
         }
     }
 
     /** Reads a piece of changes. One that is missing counts as damaged. */
-    public Changes readChanges(Piece piece) throws IOException {
+    public Changes readChanges(BackupFile piece) throws IOException {
         try {
             return Changes.parseFrom(read(piece.name()));
         } catch (NoSuchFileException missing) {
@@ -150,7 +151,7 @@ public final class BackupArchive implements AutoCloseable {
      * @param progress gets the number of bytes fetched so far
      * @throws DamagedPieceException also if it is missing
      */
-    public Path readSnapshot(Piece piece, LongConsumer progress) throws IOException {
+    public Path readSnapshot(BackupFile piece, LongConsumer progress) throws IOException {
         Path encoded = work.newPath();
         Path file = work.newPath();
         try {
@@ -168,7 +169,7 @@ public final class BackupArchive implements AutoCloseable {
         }
     }
 
-    private void download(Piece piece, Path file, LongConsumer progress) throws IOException {
+    private void download(BackupFile piece, Path file, LongConsumer progress) throws IOException {
         try (OutputStream out = Files.newOutputStream(file);
                 InputStream in = store.read(piece.name())) {
             long bytes = 0;
@@ -182,19 +183,19 @@ public final class BackupArchive implements AutoCloseable {
         }
     }
 
-    public void writeSnapshot(Piece piece, Path file) throws IOException {
+    public void writeSnapshot(BackupFile piece, Path file) throws IOException {
         try (InputStream content = Files.newInputStream(file)) {
             write(piece.name(), content);
         }
     }
 
     /** Stores changes, and notes them as the latest piece. */
-    public void writeChanges(Piece piece, Changes changes) throws IOException {
+    public void writeChanges(BackupFile piece, Changes changes) throws IOException {
         write(piece.name(), changes.toByteString().newInput());
         markLatest(piece);
     }
 
-    public void markLatest(Piece piece) throws IOException {
+    public void markLatest(BackupFile piece) throws IOException {
         write(LATEST, new ByteArrayInputStream(piece.name().getBytes(UTF_8)));
     }
 
@@ -217,8 +218,8 @@ public final class BackupArchive implements AutoCloseable {
      */
     public int deleteOlderThan(Duration retention, Instant now) throws IOException {
         // Names begin with the time of a series, but only revisions never go back.
-        List<Piece> snapshots = snapshots().stream()
-                .sorted(Comparator.comparingLong(Piece::revision))
+        List<BackupFile> snapshots = snapshots().stream()
+                .sorted(Comparator.comparingLong(BackupFile::revision))
                 .toList();
         if (snapshots.isEmpty()) {
             return 0;
@@ -235,24 +236,24 @@ public final class BackupArchive implements AutoCloseable {
                 break;
             }
         }
-        List<Piece> old = snapshots.subList(0, firstKept);
-        for (String series : old.stream().map(Piece::series).distinct().toList()) {
-            Piece kept = snapshots.get(firstKept);
+        List<BackupFile> old = snapshots.subList(0, firstKept);
+        for (String series : old.stream().map(BackupFile::series).distinct().toList()) {
+            BackupFile kept = snapshots.get(firstKept);
             store.delete(changes(series, 0).stream()
                     .filter(piece -> !series.equals(kept.series()) || piece.revision() < kept.revision())
-                    .map(Piece::name)
+                    .map(BackupFile::name)
                     .toList());
         }
-        store.delete(old.stream().map(Piece::name).toList());
+        store.delete(old.stream().map(BackupFile::name).toList());
         return old.size();
     }
 
     /** Deletes a series that should never have begun. */
     public void deleteSeries(String series) throws IOException {
-        store.delete(changes(series, 0).stream().map(Piece::name).toList());
+        store.delete(changes(series, 0).stream().map(BackupFile::name).toList());
         store.delete(snapshots().stream()
                 .filter(piece -> piece.series().equals(series))
-                .map(Piece::name)
+                .map(BackupFile::name)
                 .toList());
     }
 
@@ -268,7 +269,7 @@ public final class BackupArchive implements AutoCloseable {
     }
 
     /** Keeps the files of a backup in a directory, readable for their owner only. */
-    private record FolderStore(Path root) implements ObjectStore {
+    private record DirectoryStore(Path root) implements ObjectStore {
         @Override
         public List<String> list(String folder, String after) throws IOException {
             try (Stream<Path> files = Files.list(root.resolve(folder))) {
@@ -301,7 +302,7 @@ public final class BackupArchive implements AutoCloseable {
             if (parent != null && !Files.isDirectory(folder)) {
                 create(parent);
                 DurableDirectories.createPrivate(folder);
-                DurableFiles.syncFolder(parent);
+                DurableFiles.syncDirectory(parent);
             }
         }
 

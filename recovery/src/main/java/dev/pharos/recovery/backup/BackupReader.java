@@ -3,8 +3,8 @@ package dev.pharos.recovery.backup;
 import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
 import dev.pharos.recovery.archive.BackupArchive;
 import dev.pharos.recovery.archive.BackupArchive.DamagedPieceException;
-import dev.pharos.recovery.archive.Piece;
-import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.archive.BackupFile;
+import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
@@ -49,7 +49,7 @@ public final class BackupReader {
     private static final int PARALLEL_READS = 8;
 
     private final BackupArchive archive;
-    private final WorkFolder work;
+    private final WorkDirectory work;
     private final ProgressLine progress;
     private final Consumer<String> warnings;
 
@@ -59,7 +59,7 @@ public final class BackupReader {
     /** How far the pieces of a series lead. */
     private record Reach(StoreImage image, Instant time, boolean isPastMoment) {}
 
-    private BackupReader(BackupArchive archive, WorkFolder work, ProgressLine progress, Consumer<String> warnings) {
+    private BackupReader(BackupArchive archive, WorkDirectory work, ProgressLine progress, Consumer<String> warnings) {
         this.archive = archive;
         this.work = work;
         this.progress = progress;
@@ -73,7 +73,7 @@ public final class BackupReader {
      * @param environment has the credentials for S3
      */
     public record Source(String place, Optional<Path> keyFile, Map<String, String> environment) {
-        public BackupArchive openArchive(WorkFolder work) throws IOException {
+        public BackupArchive openArchive(WorkDirectory work) throws IOException {
             try {
                 return BackupArchive.open(place, keyFile, environment, work);
             } catch (IllegalArgumentException invalid) {
@@ -82,14 +82,14 @@ public final class BackupReader {
         }
 
         /** Returns the ID of the cluster that was backed up last; empty for a snapshot file, which has none. */
-        public Optional<Long> clusterId(WorkFolder work) throws IOException {
+        public Optional<Long> clusterId(WorkDirectory work) throws IOException {
             if (isFile()) {
                 return Optional.empty();
             }
             try (BackupArchive archive = openArchive(work)) {
                 return archive.snapshots().stream()
                         .reduce((earlier, later) -> later)
-                        .map(Piece::clusterId);
+                        .map(BackupFile::clusterId);
             }
         }
 
@@ -110,7 +110,7 @@ public final class BackupReader {
      * @throws IllegalStateException if the backup doesn't have that moment
      */
     public static StoreImage read(
-            Source source, Moment moment, WorkFolder work, ProgressLine progress, Consumer<String> warnings)
+            Source source, Moment moment, WorkDirectory work, ProgressLine progress, Consumer<String> warnings)
             throws IOException, InterruptedException {
         try {
             if (source.isFile()) {
@@ -128,7 +128,7 @@ public final class BackupReader {
         }
     }
 
-    private static StoreImage readFile(Path file, Moment moment, WorkFolder work, ProgressLine progress)
+    private static StoreImage readFile(Path file, Moment moment, WorkDirectory work, ProgressLine progress)
             throws IOException {
         if (moment instanceof Moment.Time) {
             throw ExitException.badArguments(ByteText.ofUnicode(
@@ -145,21 +145,22 @@ public final class BackupReader {
     }
 
     private StoreImage read(Moment moment) throws IOException, InterruptedException {
-        List<Piece> snapshots = archive.snapshots();
+        List<BackupFile> snapshots = archive.snapshots();
         if (snapshots.isEmpty()) {
             throw new IllegalStateException(
                     "there is no backup in " + archive + ": it has no folder snapshots with a snapshot");
         }
-        Optional<Piece> latest = moment instanceof Moment.Latest ? findLatest() : Optional.empty();
-        List<Piece> candidates = new ArrayList<>(
+        Optional<BackupFile> latest = moment instanceof Moment.Latest ? findLatest() : Optional.empty();
+        List<BackupFile> candidates = new ArrayList<>(
                 snapshots.stream().filter(piece -> isAtOrBefore(piece, moment)).toList());
         // The series that was written last, even if a wrong clock has dated another one later.
-        candidates.sort(Comparator.comparing(piece -> latest.map(Piece::series).equals(Optional.of(piece.series()))));
+        candidates.sort(
+                Comparator.comparing(piece -> latest.map(BackupFile::series).equals(Optional.of(piece.series()))));
         Collections.reverse(candidates);
         if (candidates.isEmpty()) {
             return readBeforeSnapshots(snapshots.get(0), moment);
         }
-        for (Piece candidate : candidates) {
+        for (BackupFile candidate : candidates) {
             Optional<SnapshotFile> snapshot = fetch(candidate);
             if (snapshot.isPresent()) {
                 Reach reach = follow(candidate, snapshot.get(), moment);
@@ -180,9 +181,9 @@ public final class BackupReader {
         throw failure(moment, false, "No snapshot before it can be read");
     }
 
-    private Optional<Piece> findLatest() throws IOException {
+    private Optional<BackupFile> findLatest() throws IOException {
         try {
-            Optional<Piece> latest = archive.latest();
+            Optional<BackupFile> latest = archive.latest();
             if (latest.isEmpty()) {
                 problems.add("the file latest is missing, so later files may be missing, too");
             }
@@ -193,14 +194,14 @@ public final class BackupReader {
         }
     }
 
-    private static boolean isAtOrBefore(Piece piece, Moment moment) {
+    private static boolean isAtOrBefore(BackupFile piece, Moment moment) {
         if (moment instanceof Moment.Revision revision) {
             return piece.revision() <= revision.number();
         }
         return !(moment instanceof Moment.Time time) || !piece.time().isAfter(time.instant());
     }
 
-    private boolean isEnough(Reach reach, Moment moment, Optional<Piece> latest) {
+    private boolean isEnough(Reach reach, Moment moment, Optional<BackupFile> latest) {
         if (moment instanceof Moment.Revision revision) {
             return reach.image().revision() == revision.number();
         }
@@ -217,7 +218,7 @@ public final class BackupReader {
     }
 
     /** The oldest snapshot has the history that the cluster had not compacted yet, but not its times. */
-    private StoreImage readBeforeSnapshots(Piece oldest, Moment moment) throws IOException {
+    private StoreImage readBeforeSnapshots(BackupFile oldest, Moment moment) throws IOException {
         Optional<SnapshotFile> snapshot = moment instanceof Moment.Revision ? fetch(oldest) : Optional.empty();
         if (snapshot.isPresent()) {
             warnings.accept(
@@ -238,7 +239,7 @@ public final class BackupReader {
                 "cannot get " + moment + " from " + archive + ": " + String.join("; ", causes) + ". " + advice);
     }
 
-    private Optional<SnapshotFile> fetch(Piece piece) throws IOException {
+    private Optional<SnapshotFile> fetch(BackupFile piece) throws IOException {
         try {
             Path file = archive.readSnapshot(
                     piece, bytes -> progress.show("reading the snapshot: " + EtcdNumberFormat.size(bytes)));
@@ -249,15 +250,16 @@ public final class BackupReader {
         }
     }
 
-    private Reach follow(Piece start, SnapshotFile snapshot, Moment moment) throws IOException, InterruptedException {
-        List<Piece> pieces = archive.changes(start.series(), snapshot.revision());
+    private Reach follow(BackupFile start, SnapshotFile snapshot, Moment moment)
+            throws IOException, InterruptedException {
+        List<BackupFile> pieces = archive.changes(start.series(), snapshot.revision());
         Instant time = start.time();
         ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_READS);
         try (ChangeLog log = new ChangeLog(snapshot, work.newPath())) {
             Deque<Future<Changes>> reads = new ArrayDeque<>();
             for (int done = 0; done < pieces.size(); done++) {
                 while (reads.size() < PARALLEL_READS && done + reads.size() < pieces.size()) {
-                    Piece ahead = pieces.get(done + reads.size());
+                    BackupFile ahead = pieces.get(done + reads.size());
                     reads.add(threads.submit(() -> archive.readChanges(ahead)));
                 }
                 progress.show("reading the changes: file " + (done + 1) + " of at most " + pieces.size());

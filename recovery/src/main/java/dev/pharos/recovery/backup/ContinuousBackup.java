@@ -5,8 +5,8 @@ import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recovery.archive.BackupArchive;
 import dev.pharos.recovery.archive.BackupArchive.DamagedPieceException;
-import dev.pharos.recovery.archive.Piece;
-import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.archive.BackupFile;
+import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.runtime.process.ShutdownSignals;
 import dev.pharos.runtime.text.EtcdNumberFormat;
 import dev.pharos.runtime.text.FileErrorText;
@@ -80,9 +80,9 @@ public final class ContinuousBackup implements AutoCloseable {
     /** How often to take a snapshot, whether to begin with one in any case, and for how long to keep the past. */
     public record Schedule(Duration snapshotInterval, boolean snapshotsNow, Duration retention) {}
 
-    private final ClusterAccess cluster;
+    private final LiveCluster cluster;
     private final BackupArchive archive;
-    private final WorkFolder work;
+    private final WorkDirectory work;
     private final Schedule schedule;
     private final Consumer<String> log;
     private final String newBackupId = HexFormat.of().toHexDigits(new SecureRandom().nextInt());
@@ -90,7 +90,7 @@ public final class ContinuousBackup implements AutoCloseable {
             Executors.newSingleThreadExecutor(task -> new Thread(task, "backup-snapshot"));
 
     /** The newest piece in the archive. */
-    private @Nullable Piece last;
+    private @Nullable BackupFile last;
 
     /** Where that ends; null if there is no series to continue. */
     private @Nullable BackupPosition stored;
@@ -99,7 +99,7 @@ public final class ContinuousBackup implements AutoCloseable {
     private Changes.@Nullable Builder pending;
 
     /** The end of another cluster's series, which this process has succeeded, and until when it looks at it. */
-    private @Nullable Piece predecessor;
+    private @Nullable BackupFile predecessor;
 
     private Instant predecessorWatchedUntil = Instant.MIN;
 
@@ -114,7 +114,7 @@ public final class ContinuousBackup implements AutoCloseable {
     private boolean lacksChanges;
 
     public ContinuousBackup(
-            ClusterAccess cluster, BackupArchive archive, WorkFolder work, Schedule schedule, Consumer<String> log) {
+            LiveCluster cluster, BackupArchive archive, WorkDirectory work, Schedule schedule, Consumer<String> log) {
         this.cluster = cluster;
         this.archive = archive;
         this.work = work;
@@ -197,8 +197,8 @@ public final class ContinuousBackup implements AutoCloseable {
     }
 
     private void resume() throws IOException {
-        List<Piece> known = archive.snapshots();
-        Optional<Piece> latest;
+        List<BackupFile> known = archive.snapshots();
+        Optional<BackupFile> latest;
         try {
             latest = archive.latest();
         } catch (DamagedPieceException foreign) {
@@ -210,18 +210,18 @@ public final class ContinuousBackup implements AutoCloseable {
         if (known.isEmpty()) {
             return;
         }
-        Piece newest =
-                Collections.max(known, Comparator.comparingLong(Piece::revision).thenComparing(Piece::name));
+        BackupFile newest = Collections.max(
+                known, Comparator.comparingLong(BackupFile::revision).thenComparing(BackupFile::name));
         last = latest.filter(piece -> piece.series().equals(newest.series())).orElse(newest);
         if (!schedule.snapshotsNow()) {
             snapshotDue = Collections.min(List.of(newest.time(), Instant.now())).plus(schedule.snapshotInterval());
         }
-        if (last.kind() == Piece.Kind.CHANGES) {
+        if (last.kind() == BackupFile.Kind.CHANGES) {
             continueAfter(last, BackupArchive.reach(newest, archive.changes(newest.series(), newest.revision())));
         }
     }
 
-    private void continueAfter(Piece end, Piece reached) throws IOException {
+    private void continueAfter(BackupFile end, BackupFile reached) throws IOException {
         if (reached.revision() < end.revision()) {
             log.accept("starting again with a snapshot, because a file after " + reached.name() + " is missing");
             return;
@@ -319,7 +319,7 @@ public final class ContinuousBackup implements AutoCloseable {
     }
 
     private void write(String series, long number, Changes changes) throws IOException {
-        Piece piece = Piece.changes(series, changes.getTo(), number);
+        BackupFile piece = BackupFile.changes(series, changes.getTo(), number);
         archive.writeChanges(piece, changes);
         last = piece;
         stored = changes.getTo();
@@ -369,7 +369,7 @@ public final class ContinuousBackup implements AutoCloseable {
 
     /** A copy that was restored for a test looks like a successor, but the backup of the original goes on. */
     private void requirePredecessorEnded(String ownSeries) throws IOException {
-        Piece end = predecessor;
+        BackupFile end = predecessor;
         if (end != null
                 && Instant.now().isBefore(predecessorWatchedUntil)
                 && archive.changes(end.series(), end.revision()).stream()
@@ -398,7 +398,7 @@ public final class ContinuousBackup implements AutoCloseable {
     }
 
     private String newSeries(Instant start, long clusterId) {
-        return Piece.newSeries(start, clusterId, last == null ? newBackupId : last.backupId());
+        return BackupFile.newSeries(start, clusterId, last == null ? newBackupId : last.backupId());
     }
 
     /** etcd doesn't tell the passwords of users, nor which of its histories a revision belongs to. */
@@ -421,7 +421,7 @@ public final class ContinuousBackup implements AutoCloseable {
             try {
                 long revision = SnapshotFile.download(cluster.client(), file).revision();
                 requireSuccessor(clusterId, revision, false);
-                Piece piece = Piece.snapshot(newSeries(Instant.now(), clusterId), revision, Instant.now());
+                BackupFile piece = BackupFile.snapshot(newSeries(Instant.now(), clusterId), revision, Instant.now());
                 keep(piece, file);
                 archive.markLatest(piece);
                 last = piece;
@@ -437,7 +437,7 @@ public final class ContinuousBackup implements AutoCloseable {
 
     private void startSnapshotIfDue() {
         BackupPosition position = stored;
-        Piece end = last;
+        BackupFile end = last;
         if (position != null
                 && end != null
                 && snapshot.isDone()
@@ -472,13 +472,13 @@ public final class ContinuousBackup implements AutoCloseable {
                     || revision > after.getRevision()) {
                 throw new IOException("the snapshot came from a member that is behind, or from another cluster");
             }
-            keep(Piece.snapshot(ofSeries, revision, Instant.ofEpochMilli(after.getMillis())), file);
+            keep(BackupFile.snapshot(ofSeries, revision, Instant.ofEpochMilli(after.getMillis())), file);
         } finally {
             Files.deleteIfExists(file);
         }
     }
 
-    private void keep(Piece piece, Path file) throws IOException {
+    private void keep(BackupFile piece, Path file) throws IOException {
         archive.writeSnapshot(piece, file);
         snapshotDue = Instant.now().plus(schedule.snapshotInterval());
         log.accept(

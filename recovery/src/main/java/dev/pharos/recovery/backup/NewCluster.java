@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pharos.kvstore.cluster.InitialCluster;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.DurableDirectories;
-import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.recovery.datadir.SnapshotRestore;
 import dev.pharos.recovery.datadir.SnapshotRestore.RestoreOptions;
 import dev.pharos.recovery.datadir.ToolLog;
@@ -38,7 +38,7 @@ public record NewCluster(Path database, long revision, long keys, String token, 
     private static final long MIN_CLOCK_LEAD = 1_000_000;
 
     /** Writes the database. */
-    public static NewCluster of(StoreImage image, Duration leaseWait, WorkFolder work, ProgressLine progress)
+    public static NewCluster of(StoreImage image, Duration leaseWait, WorkDirectory work, ProgressLine progress)
             throws IOException {
         // Nobody knows how far the former cluster got, nor what was restored from this backup before. But no cluster
         // makes a million revisions in a second, so the clock in microseconds is ahead of them all.

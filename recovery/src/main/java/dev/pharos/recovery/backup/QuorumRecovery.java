@@ -9,7 +9,7 @@ import dev.pharos.kvstore.offline.StoppedMember;
 import dev.pharos.raft.storage.disk.DiskLock;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
 import dev.pharos.raft.storage.disk.StorageException;
-import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.ProgressLine;
 import java.io.BufferedOutputStream;
@@ -46,7 +46,7 @@ public final class QuorumRecovery {
             .thenComparingLong(member -> member.log().last().index());
 
     private final Options options;
-    private final WorkFolder work;
+    private final WorkDirectory work;
     private final ProgressLine progress;
     private final Consumer<String> out;
     private final Consumer<String> warnings;
@@ -64,7 +64,11 @@ public final class QuorumRecovery {
     public record Options(Optional<BackupReader.Source> backup, Duration leaseWait) {}
 
     public QuorumRecovery(
-            Options options, WorkFolder work, ProgressLine progress, Consumer<String> out, Consumer<String> warnings) {
+            Options options,
+            WorkDirectory work,
+            ProgressLine progress,
+            Consumer<String> out,
+            Consumer<String> warnings) {
         this.options = options;
         this.work = work;
         this.progress = progress;

@@ -15,7 +15,7 @@ import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.mvcc.KeyBucketRow;
 import dev.pharos.kvstore.mvcc.StoreImport;
-import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.recovery.datadir.DatabaseFileReader;
 import dev.pharos.recovery.datadir.DatabaseWriter;
 import dev.pharos.runtime.text.ProgressLine;
@@ -58,7 +58,7 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
     private static final long UNKNOWN_TTL_SECONDS = 60;
 
     /** Returns a moment of a database file, which must be {@link Moment.Latest} or a revision. */
-    static StoreImage of(Path file, Moment moment, WorkFolder work) throws IOException {
+    static StoreImage of(Path file, Moment moment, WorkDirectory work) throws IOException {
         SnapshotFile snapshot = SnapshotFile.read(file);
         long revision = moment instanceof Moment.Revision wanted ? wanted.number() : snapshot.revision();
         if (revision < snapshot.oldestRevision() || revision > snapshot.revision()) {

@@ -160,7 +160,7 @@ public final class DataDirCopy {
         if (!sizes().equals(sizes)) {
             throw new SourceChangedException();
         }
-        DurableFiles.syncFolder(member);
+        DurableFiles.syncDirectory(member);
         if (to.walDir().isPresent()) {
             DurableFiles.rename(to.unfinishedWal(), to.walDir().get());
         }
@@ -195,7 +195,7 @@ public final class DataDirCopy {
             for (String name : UnfinishedFiles.names(source)) {
                 copy(source.resolve(name), target.resolve(name));
             }
-            DurableFiles.syncFolder(target);
+            DurableFiles.syncDirectory(target);
         } else if (Files.isRegularFile(source) && !source.endsWith(LOCK)) {
             copyFile(source, target);
         }

@@ -39,8 +39,8 @@ public final class HashKvReader {
                     compactionRevision(db, StoreImport.SCHEDULED_COMPACTION),
                     compactionRevision(db, StoreImport.FINISHED_COMPACTION));
             return hash.at(revision);
-        } catch (RequestRejectedException refused) {
-            throw ExitException.error(refused.error().message().replace(SERVER_PREFIX, ""));
+        } catch (RequestRejectedException rejected) {
+            throw ExitException.error(rejected.error().message().replace(SERVER_PREFIX, ""));
         } catch (IllegalArgumentException | BackendException damage) {
             throw ExitException.error("the history in the file is damaged: " + damage.getMessage());
         }

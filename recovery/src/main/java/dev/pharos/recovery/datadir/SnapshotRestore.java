@@ -166,8 +166,8 @@ public final class SnapshotRestore {
             return cluster;
         });
         RestoredLog.write(cluster, unfinishedWal(), snapshots);
-        DurableFiles.syncFolder(snapshots);
-        DurableFiles.syncFolder(unfinishedMember());
+        DurableFiles.syncDirectory(snapshots);
+        DurableFiles.syncDirectory(unfinishedMember());
     }
 
     private void writeDatabase(BoltDatabase db, RestoredCluster cluster, Path file) {
@@ -217,7 +217,7 @@ public final class SnapshotRestore {
                 UnfinishedFiles.delete(options.walDir().get());
             }
         }
-        DurableFiles.syncFolder(options.dataDir().toAbsolutePath().resolveSibling("."));
+        DurableFiles.syncDirectory(options.dataDir().toAbsolutePath().resolveSibling("."));
     }
 
     private Path member() {

@@ -48,7 +48,7 @@ public final class StorageMigration {
     /** Whether to change the storage version even if the migration is refused. */
     public enum Force {
         NEVER,
-        IF_REFUSED
+        IF_REJECTED
     }
 
     private StorageMigration(
@@ -122,14 +122,14 @@ public final class StorageMigration {
             log.info(CALLER, "storage version up-to-date", version(present));
             return;
         }
-        Optional<String> refusal = refusal(present, needed);
-        if (refusal.isPresent() && force == Force.NEVER) {
-            throw ExitException.error(refusal.get());
+        Optional<String> rejection = rejection(present, needed);
+        if (rejection.isPresent() && force == Force.NEVER) {
+            throw ExitException.error(rejection.get());
         }
-        refusal.ifPresent(reason ->
+        rejection.ifPresent(reason ->
                 log.info(CALLER, "normal migrate failed, trying with force", new Fields().with("error", reason)));
         DatabaseWriter.rewrite(directory.database(), this::migrated, progress);
-        if (refusal.isEmpty()) {
+        if (rejection.isEmpty()) {
             log.info(CALLER, "updated storage version", new Fields().with("new-storage-version", target.text()));
         } else if (target.isWritten()) {
             log.warn(CALLER, "forcefully set storage version", version(target));
@@ -151,7 +151,7 @@ public final class StorageMigration {
         return written.orElse(StorageVersion.LAST_UNWRITTEN);
     }
 
-    private Optional<String> refusal(StorageVersion present, Optional<StorageVersion> needed) {
+    private Optional<String> rejection(StorageVersion present, Optional<StorageVersion> needed) {
         if (present.major() != target.major()) {
             log.error(
                     CALLER,

@@ -8,7 +8,7 @@ import dev.pharos.client.internal.channel.RequestStream;
 import dev.pharos.client.internal.channel.StreamListener;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.kvstore.backup.UndoPlan;
-import dev.pharos.recovery.backup.ClusterAccess;
+import dev.pharos.recovery.backup.LiveCluster;
 import dev.pharos.recovery.backup.Moment;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
@@ -42,7 +42,7 @@ import java.util.function.Supplier;
  *
  * @param present the last revision that is read
  */
-public record KeyHistory(ClusterAccess cluster, Timeline timeline, KeyRange range, long present) {
+public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range, long present) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration MIN_TIMEOUT = Duration.ofMinutes(1);
     private static final long NO_WATCH = -1;

@@ -2,7 +2,7 @@ package dev.pharos.recovery.undo;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.recovery.backup.ClusterAccess;
+import dev.pharos.recovery.backup.LiveCluster;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
@@ -16,11 +16,11 @@ import java.util.NoSuchElementException;
 /**
  * The pairs of a range at one revision of a cluster, in order. Each iteration reads them anew, in pages, and blocks.
  */
-public record KeyPages(ClusterAccess cluster, KeyRange range, long revision) implements Iterable<KeyValue> {
+public record KeyPages(LiveCluster cluster, KeyRange range, long revision) implements Iterable<KeyValue> {
     private static final int PAGE_KEYS = 500;
 
     /** Returns the pairs at the cluster's present revision. The user must be allowed to read the range. */
-    public static KeyPages present(ClusterAccess cluster, KeyRange range) {
+    public static KeyPages present(LiveCluster cluster, KeyRange range) {
         return new KeyPages(
                 cluster, range, new KeyPages(cluster, range, 0).header().getRevision());
     }

@@ -10,7 +10,7 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.kvstore.backup.UndoPlan;
 import dev.pharos.kvstore.backup.UndoPlan.Step;
-import dev.pharos.recovery.backup.ClusterAccess;
+import dev.pharos.recovery.backup.LiveCluster;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
@@ -34,7 +34,7 @@ public final class UndoWriter {
     private long batchBytes;
     private long written;
 
-    public UndoWriter(ClusterAccess cluster, ProgressLine progress, long total) {
+    public UndoWriter(LiveCluster cluster, ProgressLine progress, long total) {
         this.kv = cluster.client().kv().withTimeout(cluster.timeout());
         this.progress = progress;
         this.total = total;

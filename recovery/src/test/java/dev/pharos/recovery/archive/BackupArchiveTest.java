@@ -28,14 +28,14 @@ final class BackupArchiveTest {
     })
     void the_retention_is_seven_days(String days, String kept, String rule) throws IOException {
         Path content = Files.writeString(folder.resolve("content"), "");
-        try (WorkFolder work = WorkFolder.create(Map.of());
+        try (WorkDirectory work = WorkDirectory.create(Map.of());
                 BackupArchive archive =
                         BackupArchive.open(folder.resolve("backup").toString(), Optional.empty(), Map.of(), work)) {
             long revision = 0;
             for (String day : days.split(" ", -1)) {
                 archive.writeSnapshot(
-                        Piece.snapshot(
-                                Piece.newSeries(NOW, 1, "0000000a"),
+                        BackupFile.snapshot(
+                                BackupFile.newSeries(NOW, 1, "0000000a"),
                                 ++revision,
                                 NOW.plus(Duration.ofDays(Long.parseLong(day)))),
                         content);

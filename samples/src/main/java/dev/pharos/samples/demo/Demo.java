@@ -1,7 +1,7 @@
 package dev.pharos.samples.demo;
 
 import dev.pharos.discovery.DiscoveryClient;
-import dev.pharos.samples.TemporaryFolder;
+import dev.pharos.samples.TemporaryDirectory;
 import dev.pharos.samples.demo.ChildProcessMain.Part;
 import dev.pharos.samples.shop.ShopClient;
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ public final class Demo {
     /** Returns the number of failed calls. */
     private static long run(DemoOptions options) {
         EventLog log = new EventLog(options.isLive() ? line -> {} : System.out::println);
-        try (TemporaryFolder folder = TemporaryFolder.create("pharos-demo");
+        try (TemporaryDirectory folder = TemporaryDirectory.create("pharos-demo");
                 ClusterProcesses cluster = new ClusterProcesses(folder.path(), "m1", "m2", "m3");
                 DiscoveryClient discovery = DiscoveryClient.connect(cluster.endpoints());
                 ServiceProcesses shop =

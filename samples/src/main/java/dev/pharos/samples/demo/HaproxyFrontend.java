@@ -52,9 +52,9 @@ final class HaproxyFrontend implements Frontend {
     static HaproxyFrontend start(ClusterProcesses cluster, DiscoveryClient discovery, Path folder) {
         Path installed = installed().orElseThrow();
         URI address = URI.create(ClusterProcesses.freeUrl());
-        Path homeFolder = folder.resolve("haproxy");
+        Path homeDirectory = folder.resolve("haproxy");
         List<String> arguments = List.of(
-                "--home=" + homeFolder,
+                "--home=" + homeDirectory,
                 "--exec=" + installed,
                 // The client keeps its connection open, so a longer drain would only delay the end of the demo.
                 "--drain=2s",
@@ -65,7 +65,8 @@ final class HaproxyFrontend implements Frontend {
         return new HaproxyFrontend(
                 discovery,
                 JavaProcess.start(Part.HAPROXY, "haproxy-template", folder, arguments),
-                ControlSocket.ofWorker(homeFolder.resolve("haproxy-stats.sock").toString()),
+                ControlSocket.ofWorker(
+                        homeDirectory.resolve("haproxy-stats.sock").toString()),
                 ShopClient.at(address));
     }
 

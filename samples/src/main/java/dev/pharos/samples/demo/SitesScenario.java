@@ -6,7 +6,7 @@ import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.grpc.GrpcDiscovery;
 import dev.pharos.formats.registry.ServiceSettings;
-import dev.pharos.samples.TemporaryFolder;
+import dev.pharos.samples.TemporaryDirectory;
 import dev.pharos.samples.demo.ChildProcessMain.Part;
 import dev.pharos.samples.shop.StockService;
 import io.grpc.CallOptions;
@@ -35,7 +35,7 @@ final class SitesScenario {
     /** Returns the number of failed calls. */
     long play(int rounds) {
         log.add("the sites a and b start, each with a registry of its own");
-        try (TemporaryFolder folder = TemporaryFolder.create("pharos-demo");
+        try (TemporaryDirectory folder = TemporaryDirectory.create("pharos-demo");
                 Site a = new Site("a", folder.path());
                 Site b = new Site("b", folder.path());
                 JavaProcess agent =

@@ -29,7 +29,7 @@ public final class CauseAnalysis {
             ProblemKind.ALARM_NOSPACE, new Cause(Window.HOUR, Measure.BYTES_WRITTEN, "KiB in an hour"),
             ProblemKind.QUOTA_NEARLY_FULL, new Cause(Window.HOUR, Measure.BYTES_WRITTEN, "KiB in an hour"),
             ProblemKind.MEMORY_NEARLY_FULL, new Cause(Window.HOUR, Measure.WRITES, "writes in an hour"),
-            ProblemKind.CALLS_REFUSED, new Cause(Window.MINUTE, Measure.REFUSED, "refused calls"),
+            ProblemKind.CALLS_REJECTED, new Cause(Window.MINUTE, Measure.REJECTED, "refused calls"),
             ProblemKind.STORE_FILLING, new Cause(Window.MINUTE, Measure.BYTES_WRITTEN, "KiB in a minute"),
             ProblemKind.LEASES_LEAK, new Cause(Window.MINUTE, Measure.UNUSED_LEASES, "leases without keys"),
             ProblemKind.HOT_KEY, new Cause(Window.MINUTE, Measure.WATCHES, "watches"));

@@ -250,7 +250,10 @@ public final class ClusterRules {
 
     private void checkLoad(String name, Health health) {
         MemberReport.Totals minute = health.lastMinute();
-        warnIf(minute.refusals() > 0, ProblemKind.CALLS_REFUSED, Map.of("member", name, "calls", minute.refusals()));
+        warnIf(
+                minute.rejections() > 0,
+                ProblemKind.CALLS_REJECTED,
+                Map.of("member", name, "calls", minute.rejections()));
         long perSecond = minute.events() / Math.max(10, minute.seconds());
         long perRevision = minute.events() / Math.max(1, minute.revisions());
         warnIf(

@@ -66,7 +66,7 @@ final class HealthSampler {
                 member.store().usedBytes(),
                 member.store().revision(),
                 metrics.watches().events.value(),
-                metrics.security().refusals.value()));
+                metrics.security().rejections.value()));
         if (totals.size() > PERIODS + 1) {
             totals.remove();
         }

@@ -57,14 +57,14 @@ public record MemberReport(
     record Progress(long committedIndex, long appliedIndex, long failedProposals) {}
 
     /** What has happened in some time: growth of the store, events that were sent, and refused calls. */
-    record Totals(long seconds, long grownBytes, long revisions, long events, long refusals) {
+    record Totals(long seconds, long grownBytes, long revisions, long events, long rejections) {
         Totals since(Totals start) {
             return new Totals(
                     seconds - start.seconds,
                     grownBytes - start.grownBytes,
                     revisions - start.revisions,
                     events - start.events,
-                    refusals - start.refusals);
+                    rejections - start.rejections);
         }
     }
 

@@ -84,7 +84,7 @@ public enum ProblemKind {
             "At this rate it is full before its history may be compacted. Stop or limit the client that writes so"
                     + " much:",
             "pharos top --once --sort bytesWritten"),
-    CALLS_REFUSED(
+    CALLS_REJECTED(
             "Member {member} has refused {calls} calls in a minute, because of a quota or for lack of space",
             "Stop or mend the client, or give it more. The member’s log has the reason after “refusing writes”.",
             "pharos top --once --sort refused"),

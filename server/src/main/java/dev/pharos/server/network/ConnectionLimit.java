@@ -25,7 +25,7 @@ public final class ConnectionLimit {
     /** What happens to a new connection when the limit is reached. */
     public enum WhenFull {
         /** It is closed at once, so that the client can try another member. */
-        REFUSE,
+        REJECT,
         /** It replaces the connection that has been silent for the longest time. If all are in use, it is closed. */
         EVICT_SILENT
     }
@@ -38,7 +38,7 @@ public final class ConnectionLimit {
     private final Multiset<InetAddress> addresses = ConcurrentHashMultiset.create();
     private final WhenFull whenFull;
     private final Set<Channel> evictable = ConcurrentHashMap.newKeySet();
-    private final Runnable onRefused;
+    private final Runnable onRejected;
     private final AtomicInteger open = new AtomicInteger();
 
     private volatile Consumer<Channel> charge = connection -> {};
@@ -46,17 +46,17 @@ public final class ConnectionLimit {
     /**
      * Creates a limit for all connections and for those of one address.
      *
-     * @param onRefused called for each refused or evicted connection, on an event loop; must not block
+     * @param onRejected called for each refused or evicted connection, on an event loop; must not block
      */
-    public ConnectionLimit(int max, int maxPerAddress, WhenFull whenFull, Runnable onRefused) {
+    public ConnectionLimit(int max, int maxPerAddress, WhenFull whenFull, Runnable onRejected) {
         this.maxPerAddress = maxPerAddress;
         this.whenFull = whenFull;
         this.max = max;
-        this.onRefused = onRefused;
+        this.onRejected = onRejected;
     }
 
     static ConnectionLimit none() {
-        return new ConnectionLimit(Integer.MAX_VALUE, Integer.MAX_VALUE, WhenFull.REFUSE, () -> {});
+        return new ConnectionLimit(Integer.MAX_VALUE, Integer.MAX_VALUE, WhenFull.REJECT, () -> {});
     }
 
     /**
@@ -67,7 +67,7 @@ public final class ConnectionLimit {
         charge = connection -> {
             FairBudget.Account account = ConnectionActivity.of(connection).openAccount(memory);
             account.evictableBy(() -> {
-                        onRefused.run();
+                        onRejected.run();
                         abort(connection);
                     })
                     .charge(bytesPerConnection);
@@ -119,7 +119,7 @@ public final class ConnectionLimit {
             if (own >= maxPerAddress || exceedsShare(own, free) || (free < 0 && !evictSilent(ctx.channel()))) {
                 release(address);
                 // Counts before closing, so that the count is correct when the client sees the connection end.
-                onRefused.run();
+                onRejected.run();
                 connection.unsafe().closeForcibly();
                 return;
             }
@@ -136,7 +136,7 @@ public final class ConnectionLimit {
 
         /** One address gets some 94 percent of the connections, and the last ones go to addresses with few. */
         private boolean exceedsShare(int own, int free) {
-            return whenFull == WhenFull.REFUSE && own >= FEW_CONNECTIONS && free < ((long) max + own) / RESERVE_DIVISOR;
+            return whenFull == WhenFull.REJECT && own >= FEW_CONNECTIONS && free < ((long) max + own) / RESERVE_DIVISOR;
         }
 
         private void release(InetAddress address) {
@@ -154,7 +154,7 @@ public final class ConnectionLimit {
             if (oldest == null || silence.applyAsLong(oldest) < 0 || !evictable.remove(oldest)) {
                 return false;
             }
-            onRefused.run();
+            onRejected.run();
             listener.config().setAutoRead(false);
             oldest.closeFuture().addListener(closed -> listener.config().setAutoRead(true));
             abort(oldest);

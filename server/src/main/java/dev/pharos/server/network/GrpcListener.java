@@ -3,7 +3,7 @@ package dev.pharos.server.network;
 import dev.pharos.runtime.budget.FairReadHandler;
 import dev.pharos.server.config.ServerOptions.ServiceOptions.KeepAliveOptions;
 import dev.pharos.server.network.ListenerGroup.BoundListener;
-import dev.pharos.wire.internal.GrpcRefusal;
+import dev.pharos.wire.internal.GrpcRejection;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -79,8 +79,8 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
         }
         try {
             return new GrpcListener(builder.build().start(), http);
-        } catch (IOException refused) {
-            throw ListenException.bind(address, refused);
+        } catch (IOException rejected) {
+            throw ListenException.bind(address, rejected);
         }
     }
 
@@ -147,27 +147,27 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
 
         @Override
         public ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
-            Status refusal = refusalOf(fullName);
+            Status rejection = rejectionOf(fullName);
             MethodDescriptor<byte[], byte[]> method = MethodDescriptor.newBuilder(EMPTY, EMPTY)
                     .setType(MethodDescriptor.MethodType.UNKNOWN)
                     .setFullMethodName(fullName)
                     .build();
             ServerCallHandler<byte[], byte[]> handler = (call, headers) -> {
-                call.close(refusal, new Metadata());
+                call.close(rejection, new Metadata());
                 return new ServerCall.Listener<>() {};
             };
             return ServerMethodDefinition.create(method, handler);
         }
 
-        private Status refusalOf(String fullName) {
+        private Status rejectionOf(String fullName) {
             int slash = fullName.lastIndexOf('/');
             if (slash < 0) {
                 return Status.UNIMPLEMENTED.withDescription("malformed method name: \"/" + fullName + "\"");
             }
             String service = fullName.substring(0, slash);
             return services.contains(service)
-                    ? GrpcRefusal.unknownMethod(fullName.substring(slash + 1), service)
-                    : GrpcRefusal.unknownService(service);
+                    ? GrpcRejection.unknownMethod(fullName.substring(slash + 1), service)
+                    : GrpcRejection.unknownService(service);
         }
     }
 
@@ -208,7 +208,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
 
         private ChannelHandler newGrpcHandler(GrpcHttp2ConnectionHandler grpc) {
             InboundMessageLimiter.installIn(grpc, options, streamingPaths);
-            GrpcRequestFilter.installIn(grpc, limits.refusalMemory());
+            GrpcRequestFilter.installIn(grpc, limits.rejectionMemory());
             return new FairReadHandler(plaintext.newHandler(grpc), floods, System::nanoTime);
         }
 

@@ -140,11 +140,11 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
 
     /** Refuses a request if necessary, without waiting for the rest of it. */
     private boolean accept(ChannelHandlerContext ctx, int streamId, Http2Headers headers, boolean endOfStream) {
-        Http2Headers refusal = refusalOf(ctx, headers);
-        if (refusal == null) {
+        Http2Headers rejection = rejectionOf(ctx, headers);
+        if (rejection == null) {
             return true;
         }
-        detach(grpc.encoder().writeHeaders(ctx, streamId, refusal, 0, true, ctx.newPromise()));
+        detach(grpc.encoder().writeHeaders(ctx, streamId, rejection, 0, true, ctx.newPromise()));
         if (!endOfStream) {
             detach(grpc.resetStream(ctx, streamId, Http2Error.NO_ERROR.code(), ctx.newPromise()));
         }
@@ -152,7 +152,7 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
     }
 
     /** Headers without a method are the trailers of an accepted request. */
-    private @Nullable Http2Headers refusalOf(ChannelHandlerContext ctx, Http2Headers headers) {
+    private @Nullable Http2Headers rejectionOf(ChannelHandlerContext ctx, Http2Headers headers) {
         CharSequence method = headers.method();
         if (method == null) {
             return null;

@@ -4,7 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.pharos.runtime.budget.FieldCount;
-import dev.pharos.wire.internal.GrpcRefusal;
+import dev.pharos.wire.internal.GrpcRejection;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.KnownLength;
@@ -38,7 +38,7 @@ final class GrpcRequestValidator {
     private GrpcRequestValidator() {}
 
     /** The reason for refusing a request. Passed on in place of the message, so that the service never sees it. */
-    private record Refused(Status status, int requestBytes) {}
+    private record Rejected(Status status, int requestBytes) {}
 
     /** What a request may be. */
     private record Bounds(int maxBytes, int maxOperations) {}
@@ -114,11 +114,11 @@ final class GrpcRequestValidator {
                 return excess > 0
                         ? tooLarge((int) (bytes + excess))
                         : original.parse(counted(new ByteArrayInputStream(content)));
-            } catch (StatusRuntimeException refused) {
+            } catch (StatusRuntimeException rejected) {
                 // Without a cause, the exception isn't a parse error but a response for the client.
-                return new Refused(refused.getCause() == null ? refused.getStatus() : unreadable(refused), bytes);
+                return new Rejected(rejected.getCause() == null ? rejected.getStatus() : unreadable(rejected), bytes);
             } catch (RuntimeException | IOException unreadable) {
-                return new Refused(unreadable(unreadable), bytes);
+                return new Rejected(unreadable(unreadable), bytes);
             }
         }
 
@@ -134,14 +134,14 @@ final class GrpcRequestValidator {
             return content;
         }
 
-        private Refused tooLarge(int length) {
-            return new Refused(GrpcRefusal.messageTooLarge(length, bounds.maxBytes()), length);
+        private Rejected tooLarge(int length) {
+            return new Rejected(GrpcRejection.messageTooLarge(length, bounds.maxBytes()), length);
         }
 
         private static Status unreadable(Exception unreadable) {
             Throwable cause = unreadable.getCause();
             Throwable informative = cause instanceof InvalidProtocolBufferException ? cause : unreadable;
-            return GrpcRefusal.malformedRequest(String.valueOf(informative.getMessage()));
+            return GrpcRejection.malformedRequest(String.valueOf(informative.getMessage()));
         }
     }
 
@@ -151,7 +151,7 @@ final class GrpcRequestValidator {
         private final MethodDescriptor<Q, A> descriptor;
 
         /** Written by gRPC's callbacks, read by the thread on which the service responds. */
-        private volatile boolean refused;
+        private volatile boolean rejected;
 
         /** Written and read like the above. */
         private volatile boolean ended;
@@ -173,15 +173,15 @@ final class GrpcRequestValidator {
             return descriptor;
         }
 
-        void refuse(Refused refusal) {
-            if (!refused) {
-                refused = true;
-                call.close(refusal.status(), new Metadata());
+        void reject(Rejected rejection) {
+            if (!rejected) {
+                rejected = true;
+                call.close(rejection.status(), new Metadata());
             }
         }
 
         private boolean isOpen() {
-            return !refused && !ended;
+            return !rejected && !ended;
         }
 
         @Override
@@ -239,19 +239,19 @@ final class GrpcRequestValidator {
         // The marshaller makes either a refusal or a message of the service's type.
         @SuppressWarnings("unchecked")
         public void onMessage(Object message) {
-            if (message instanceof Refused refusal) {
-                call.refuse(refusal);
+            if (message instanceof Rejected rejection) {
+                call.reject(rejection);
                 if (http2 != null) {
-                    http2.onInvalidRequest(refusal.requestBytes());
+                    http2.onInvalidRequest(rejection.requestBytes());
                 }
-            } else if (!call.refused) {
+            } else if (!call.rejected) {
                 service.onMessage((Q) message);
             }
         }
 
         @Override
         public void onHalfClose() {
-            if (!call.refused) {
+            if (!call.rejected) {
                 service.onHalfClose();
             }
         }
@@ -264,7 +264,7 @@ final class GrpcRequestValidator {
 
         @Override
         public void onComplete() {
-            if (call.refused) {
+            if (call.rejected) {
                 service.onCancel();
             } else {
                 service.onComplete();

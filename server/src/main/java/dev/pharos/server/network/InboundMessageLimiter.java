@@ -5,7 +5,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import dev.pharos.server.network.limits.ReceiveAccount;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.GrpcRefusal;
+import dev.pharos.wire.internal.GrpcRejection;
 import io.grpc.Status;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
@@ -63,7 +63,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
     private long heldBytes;
     private long reportedBytes;
     private boolean isReportScheduled;
-    private boolean isRefusing;
+    private boolean isRejecting;
 
     private InboundMessageLimiter(GrpcHttp2ConnectionHandler grpc, ListenOptions options, Set<String> streamingPaths) {
         super(grpc.decoder().frameListener());
@@ -141,7 +141,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
             throw FloodGuard.flood(ctx, "a message in more than " + MAX_TINY_FRAMES + " tiny frames");
         }
         if (message.length > maxMessageBytes) {
-            refuse(ctx, stream, GrpcRefusal.messageTooLarge(message.length, maxMessageBytes));
+            reject(ctx, stream, GrpcRejection.messageTooLarge(message.length, maxMessageBytes));
             return data.readableBytes() + padding;
         }
         forward(ctx, streamId, message, data, endOfStream);
@@ -298,11 +298,11 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
     }
 
     private void report(ChannelHandlerContext ctx) {
-        if (isRefusing || (heldBytes == 0 && reportedBytes == 0)) {
+        if (isRejecting || (heldBytes == 0 && reportedBytes == 0)) {
             return;
         }
         if (account == null) {
-            account = budget.open(ctx.channel(), () -> refuseIncomplete(ctx));
+            account = budget.open(ctx.channel(), () -> rejectIncomplete(ctx));
         }
         reportedBytes = heldBytes;
         account.setHeldBytes(heldBytes);
@@ -327,15 +327,15 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
         if (message != null) {
             message.buffered.release();
             heldBytes -= message.countedBytes;
-            if (account != null && !isRefusing) {
+            if (account != null && !isRejecting) {
                 account.setHeldBytes(heldBytes);
             }
         }
     }
 
     /** Spares the smallest streams, which may be those of other users of a proxy. */
-    private void refuseIncomplete(ChannelHandlerContext ctx) {
-        isRefusing = true;
+    private void rejectIncomplete(ChannelHandlerContext ctx) {
+        isRejecting = true;
         try {
             List<Http2Stream> streams = new ArrayList<>();
             grpc.connection().forEachActiveStream(streams::add);
@@ -345,14 +345,14 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
                 long bytes = bytesOf(stream);
                 sparedBytes -= bytes;
                 if (sparedBytes < 0 && bytes > 0) {
-                    refuse(ctx, stream, EtcdError.TOO_MANY_REQUESTS.toStatus());
+                    reject(ctx, stream, EtcdError.TOO_MANY_REQUESTS.toStatus());
                 }
             }
             ctx.flush();
         } catch (Http2Exception broken) {
             ctx.fireExceptionCaught(broken);
         } finally {
-            isRefusing = false;
+            isRejecting = false;
         }
         Objects.requireNonNull(account).setHeldBytes(0);
         reportLater(ctx);
@@ -364,7 +364,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
     }
 
     /** Refuses a call. The service sees a cancelled call, and the rest of the request is ignored. */
-    private void refuse(ChannelHandlerContext ctx, Http2Stream stream, Status status) throws Http2Exception {
+    private void reject(ChannelHandlerContext ctx, Http2Stream stream, Status status) throws Http2Exception {
         stream.removeProperty(streamingKey);
         discard(stream);
         super.onRstStreamRead(ctx, stream.id(), Http2Error.CANCEL.code());

@@ -64,10 +64,10 @@ public final class ListenerGroup {
                                 ? GrpcListener.open(address, options, protocols, loops, limit)
                                 : HttpListener.open(address, options, protocols, loops, limit));
             }
-        } catch (RuntimeException refused) {
+        } catch (RuntimeException rejected) {
             opened.forEach(BoundListener::shutdown);
             opened.forEach(BoundListener::shutdownNow);
-            throw refused;
+            throw rejected;
         }
         return new ListenerGroup(options, List.copyOf(opened));
     }

@@ -10,14 +10,14 @@ import java.time.Duration;
  *
  * @param worker reads the chunks of long responses, which may have to come from disk
  * @param responseMemory native memory for all responses that are being sent
- * @param refusalMemory heap memory for refused calls, each of which counts as {@link GrpcRequestFilter#CALL_BYTES}
+ * @param rejectionMemory heap memory for refused calls, each of which counts as {@link GrpcRequestFilter#CALL_BYTES}
  * @param timeout after this time without progress, a call whose client doesn't read a long response is cancelled
  */
 public record ResponseLimits(
-        FairExecutor worker, FairBudget responseMemory, FairBudget refusalMemory, Duration timeout) {
+        FairExecutor worker, FairBudget responseMemory, FairBudget rejectionMemory, Duration timeout) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    public ResponseLimits(FairExecutor worker, FairBudget responseMemory, FairBudget refusalMemory) {
-        this(worker, responseMemory, refusalMemory, TIMEOUT);
+    public ResponseLimits(FairExecutor worker, FairBudget responseMemory, FairBudget rejectionMemory) {
+        this(worker, responseMemory, rejectionMemory, TIMEOUT);
     }
 }

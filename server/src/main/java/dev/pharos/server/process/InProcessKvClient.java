@@ -179,8 +179,8 @@ final class InProcessKvClient implements LocalKvClient {
         public void send(WatchMessage message) {
             try {
                 authorize.run();
-            } catch (RequestRejectedException refusal) {
-                onEnd(refusal.error());
+            } catch (RequestRejectedException rejection) {
+                onEnd(rejection.error());
                 return;
             }
             if (message.isCanceled()) {

@@ -26,7 +26,7 @@ public record ListenUrls(List<ServerUrl> urls) {
             List<ServerUrl> matching =
                     urls.stream().filter(url -> address(url).equals(address)).toList();
             Plaintext plaintext =
-                    matching.stream().allMatch(ServerUrl::isSecure) ? Plaintext.REFUSED : Plaintext.ACCEPTED;
+                    matching.stream().allMatch(ServerUrl::isSecure) ? Plaintext.REJECTED : Plaintext.ACCEPTED;
             return matching.stream().anyMatch(ServerUrl::isSecure)
                     ? protocols.withTls(new TlsAcceptor(tls, plaintext, budget))
                     : protocols;

@@ -91,7 +91,7 @@ final class BadInputTest {
     }
 
     @Test
-    void extreme_numbers_in_all_fields_at_once_are_refused_or_taken() {
+    void extreme_numbers_in_all_fields_at_once_are_rejected_or_taken() {
         for (MethodDescriptor<?, ?> method : RawCalls.methods()) {
             Message request = RawCalls.requestOf(method);
             for (long number : NUMBERS) {
@@ -138,7 +138,7 @@ final class BadInputTest {
     }
 
     @Test
-    void random_bytes_as_messages_are_refused() {
+    void random_bytes_as_messages_are_rejected() {
         List<MethodDescriptor<?, ?>> methods = new ArrayList<>(RawCalls.methods());
         methods.removeIf(method -> method.getType() != MethodType.UNARY);
         for (int round = 0; round < ROUNDS; round++) {

@@ -73,7 +73,7 @@ final class ExtremeNumbersTest {
     /** Methods without a path in etcd's gateway. */
     private static final Set<String> ONLY_GRPC = Set.of("etcdserverpb.KV/RangeStream");
 
-    private static final long REFUSAL_MILLIS = 30_000;
+    private static final long REJECTION_MILLIS = 30_000;
 
     private final HttpClient http = HttpClient.newHttpClient();
     private LocalCluster cluster;
@@ -186,7 +186,7 @@ final class ExtremeNumbersTest {
     private void postNoNumbers(String method, NumberField field, MethodType type) throws InterruptedException {
         List<String> wrong = new ArrayList<>(NO_NUMBERS);
         wrong.addAll(field.isEnum() ? List.of() : NO_NUMBERS_AS_TEXT);
-        long timeout = type == MethodType.BIDI_STREAMING ? RawCalls.timeoutMillis(method) : REFUSAL_MILLIS;
+        long timeout = type == MethodType.BIDI_STREAMING ? RawCalls.timeoutMillis(method) : REJECTION_MILLIS;
         List<HttpResponse<String>> answers = post(method, field, wrong, timeout);
         if (type == MethodType.BIDI_STREAMING) {
             // The response begins before the requests are read, so a bad request only ends it, as in etcd's gateway.

@@ -173,8 +173,8 @@ final class ClusterFaultRun implements AutoCloseable {
                     .getRevision();
             records.writeRecords().acknowledge(key, value, revision);
             return revision(member.connection()) >= revision;
-        } catch (StatusRuntimeException refused) {
-            counts.add(refused.getStatus());
+        } catch (StatusRuntimeException rejected) {
+            counts.add(rejected.getStatus());
             return false;
         }
     }

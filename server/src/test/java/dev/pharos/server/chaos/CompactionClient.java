@@ -53,9 +53,9 @@ final class CompactionClient implements Runnable {
         while (isServed && counter.await(counter.done() + 50 + random.nextInt(250))) {
             try {
                 act();
-            } catch (StatusRuntimeException refused) {
-                counter.refused(refused);
-                isServed = source.staysOpen(refused);
+            } catch (StatusRuntimeException rejected) {
+                counter.rejected(rejected);
+                isServed = source.staysOpen(rejected);
             }
         }
     }
@@ -79,9 +79,9 @@ final class CompactionClient implements Runnable {
         try {
             var unused = source.connection().kv().compact(request);
             records.acknowledge(revision);
-        } catch (StatusRuntimeException refused) {
-            if (refused.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
-                throw refused;
+        } catch (StatusRuntimeException rejected) {
+            if (rejected.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
+                throw rejected;
             }
         }
     }

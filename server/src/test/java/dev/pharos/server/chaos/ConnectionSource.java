@@ -8,7 +8,7 @@ interface ConnectionSource extends AutoCloseable {
     PlainGrpcConnection connection();
 
     /** Handles a call that was rejected or got no response, and returns whether the client should continue. */
-    boolean staysOpen(Throwable refusal);
+    boolean staysOpen(Throwable rejection);
 
     @Override
     void close();
@@ -23,7 +23,7 @@ interface ConnectionSource extends AutoCloseable {
             }
 
             @Override
-            public boolean staysOpen(Throwable refusal) {
+            public boolean staysOpen(Throwable rejection) {
                 return false;
             }
 

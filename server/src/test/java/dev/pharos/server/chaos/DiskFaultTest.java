@@ -129,14 +129,14 @@ class DiskFaultTest {
     }
 
     @Test
-    void a_full_store_refuses_to_grow_until_it_was_made_smaller_and_the_alarm_disarmed() {
+    void a_full_store_rejects_to_grow_until_it_was_made_smaller_and_the_alarm_disarmed() {
         ServerSettings setting = ServerSettings.in(folder).withFlags("--quota-backend-bytes=" + (2 << 20));
         long lastGood;
         try (TestServerProcess server = TestServerProcess.start(setting);
                 PlainGrpcConnection connection =
                         new PlainGrpcConnection(setting.ports().client())) {
             lastGood = fillToQuota(connection);
-            expectRefusals(connection);
+            expectRejections(connection);
             assertThat(alarms(connection)).as(server::describe).isEqualTo(1);
             server.kill9();
         }
@@ -144,7 +144,7 @@ class DiskFaultTest {
                 PlainGrpcConnection connection =
                         new PlainGrpcConnection(setting.ports().client())) {
             assertThat(alarms(connection)).as(server::describe).isEqualTo(1);
-            expectRefusals(connection);
+            expectRejections(connection);
             assertThat(values(connection, "key")).hasSize(1);
             long revision = connection
                     .kv()
@@ -155,7 +155,7 @@ class DiskFaultTest {
                     .getRevision();
             assertThat(revision).isGreaterThan(lastGood);
             makeSmaller(connection, revision);
-            expectRefusals(connection);
+            expectRejections(connection);
             disarm(connection);
             assertThat(alarms(connection)).isZero();
             put(connection, "key", "small");
@@ -175,8 +175,8 @@ class DiskFaultTest {
         for (int i = 0; i < 100; i++) {
             try {
                 revision = put(connection, "key", value);
-            } catch (StatusRuntimeException refused) {
-                expectNoSpace(refused);
+            } catch (StatusRuntimeException rejected) {
+                expectNoSpace(rejected);
                 assertThat(i).isBetween(10, 25);
                 return revision;
             }
@@ -184,7 +184,7 @@ class DiskFaultTest {
         throw new AssertionError("ten megabytes went into two");
     }
 
-    private static void expectRefusals(PlainGrpcConnection connection) {
+    private static void expectRejections(PlainGrpcConnection connection) {
         assertThatThrownBy(() -> put(connection, "key", "small")).satisfies(DiskFaultTest::expectNoSpace);
         assertThatThrownBy(() -> connection
                         .lease()
@@ -192,8 +192,8 @@ class DiskFaultTest {
                 .satisfies(DiskFaultTest::expectNoSpace);
     }
 
-    private static void expectNoSpace(Throwable refused) {
-        Status status = Status.fromThrowable(refused);
+    private static void expectNoSpace(Throwable rejected) {
+        Status status = Status.fromThrowable(rejected);
         assertThat(status.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(status.getDescription()).isEqualTo(NO_SPACE);
     }

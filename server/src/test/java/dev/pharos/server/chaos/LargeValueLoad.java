@@ -64,8 +64,8 @@ final class LargeValueLoad {
         String status = "OK";
         try {
             highestRevision = Math.max(highestRevision, answer.get().getHeader().getRevision());
-        } catch (ExecutionException refused) {
-            Status why = Status.fromThrowable(refused);
+        } catch (ExecutionException rejected) {
+            Status why = Status.fromThrowable(rejected);
             status = why.getCode() + " " + why.getDescription();
         }
         answers.merge(status, 1, Integer::sum);

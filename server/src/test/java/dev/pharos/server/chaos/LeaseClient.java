@@ -50,9 +50,9 @@ final class LeaseClient implements Runnable {
             try {
                 act();
                 counter.oneMore();
-            } catch (StatusRuntimeException refused) {
-                counter.refused(refused);
-                isServed = source.staysOpen(refused);
+            } catch (StatusRuntimeException rejected) {
+                counter.rejected(rejected);
+                isServed = source.staysOpen(rejected);
             }
         }
     }
@@ -110,8 +110,8 @@ final class LeaseClient implements Runnable {
             long revision = source.connection().kv().put(request).getHeader().getRevision();
             writeRecords.acknowledge(key, value, revision);
             keys.add(key);
-        } catch (StatusRuntimeException refused) {
-            passOnUnlessNotFound(lease, refused);
+        } catch (StatusRuntimeException rejected) {
+            passOnUnlessNotFound(lease, rejected);
         }
     }
 
@@ -124,8 +124,8 @@ final class LeaseClient implements Runnable {
                     .leaseRevoke(
                             LeaseRevokeRequest.newBuilder().setID(lease.id()).build());
             lease.revoked();
-        } catch (StatusRuntimeException refused) {
-            passOnUnlessNotFound(lease, refused);
+        } catch (StatusRuntimeException rejected) {
+            passOnUnlessNotFound(lease, rejected);
             if (mustExist) {
                 leaseRecords.surprise("lease " + lease.id() + " was not found to be revoked");
             }
@@ -133,14 +133,14 @@ final class LeaseClient implements Runnable {
     }
 
     /** Ignores the error if the lease may have ended. */
-    private void passOnUnlessNotFound(Lease lease, StatusRuntimeException refused) {
-        if (!isNotFound(refused)) {
-            throw refused;
+    private void passOnUnlessNotFound(Lease lease, StatusRuntimeException rejected) {
+        if (!isNotFound(rejected)) {
+            throw rejected;
         }
         leaseRecords.notFound(lease);
     }
 
-    private static boolean isNotFound(StatusRuntimeException refused) {
-        return refused.getStatus().getCode() == Status.Code.NOT_FOUND;
+    private static boolean isNotFound(StatusRuntimeException rejected) {
+        return rejected.getStatus().getCode() == Status.Code.NOT_FOUND;
     }
 }

@@ -31,7 +31,7 @@ final class MemberClient implements Runnable {
                 move(id);
             }
         } catch (StatusRuntimeException gone) {
-            counter.refused(gone);
+            counter.rejected(gone);
         }
     }
 

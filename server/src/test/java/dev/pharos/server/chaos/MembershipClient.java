@@ -75,8 +75,8 @@ final class MembershipClient {
                     return;
                 }
                 Object ignored = request.ask(connection, list);
-            } catch (StatusRuntimeException refused) {
-                counts.add(refused.getStatus());
+            } catch (StatusRuntimeException rejected) {
+                counts.add(rejected.getStatus());
                 Pause.millis(100);
             }
         }

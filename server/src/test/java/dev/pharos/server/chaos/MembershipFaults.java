@@ -108,8 +108,8 @@ final class MembershipFaults {
                     .maintenance()
                     .moveLeader(
                             MoveLeaderRequest.newBuilder().setTargetID(id.get()).build());
-        } catch (StatusRuntimeException refused) {
-            counts.add(refused.getStatus());
+        } catch (StatusRuntimeException rejected) {
+            counts.add(rejected.getStatus());
         }
     }
 }

@@ -33,7 +33,7 @@ class OpenFilesTest {
     private Path folder;
 
     @Test
-    void more_clients_than_files_are_refused_and_the_member_goes_on() throws IOException, InterruptedException {
+    void more_clients_than_files_are_rejected_and_the_member_goes_on() throws IOException, InterruptedException {
         // With these settings, the store and the log create new files frequently.
         ServerSettings setting =
                 ServerSettings.in(folder).forgetful().withBefore(List.of("prlimit", "--nofile=" + FILES));
@@ -125,7 +125,7 @@ class OpenFilesTest {
     }
 
     @Test
-    void a_limit_that_is_too_low_for_a_member_is_refused() throws IOException {
+    void a_limit_that_is_too_low_for_a_member_is_rejected() throws IOException {
         ServerSettings setting = ServerSettings.in(folder).withBefore(List.of("prlimit", "--nofile=200"));
         try (TestServerProcess server = TestServerProcess.launch(setting)) {
             assertThat(server.awaitEnd()).isEqualTo(1);
@@ -146,7 +146,7 @@ class OpenFilesTest {
         client.setSoTimeout(TIMEOUT_MILLIS);
         try {
             client.getOutputStream().write(CLIENT_AT_REST.getBytes(StandardCharsets.US_ASCII));
-        } catch (SocketException refused) {
+        } catch (SocketException rejected) {
             // The next read reports that the connection is closed.
         }
         return client;
@@ -156,7 +156,7 @@ class OpenFilesTest {
     private static boolean isServed(Socket client) throws IOException {
         try {
             return client.getInputStream().read() >= 0;
-        } catch (SocketException refused) {
+        } catch (SocketException rejected) {
             return false;
         }
     }

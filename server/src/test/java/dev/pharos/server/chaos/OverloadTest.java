@@ -29,7 +29,7 @@ class OverloadTest {
     private Path folder;
 
     @Test
-    void large_writes_are_slowed_down_or_refused() throws InterruptedException {
+    void large_writes_are_slowed_down_or_rejected() throws InterruptedException {
         ServerSettings setting = ServerSettings.in(folder);
         try (TestServerProcess server = TestServerProcess.start(setting)) {
             LargeValueLoad load = new LargeValueLoad(setting.ports().client(), MIB).run(PUTS, 8, 64);

@@ -35,9 +35,9 @@ final class PairClient implements Runnable {
             try {
                 write(keys + "a", keys + "b", "p" + i);
                 counter.oneMore();
-            } catch (StatusRuntimeException refused) {
-                counter.refused(refused);
-                isServed = source.staysOpen(refused);
+            } catch (StatusRuntimeException rejected) {
+                counter.rejected(rejected);
+                isServed = source.staysOpen(rejected);
             }
         }
     }

@@ -47,8 +47,8 @@ final class RandomMemberSource implements ConnectionSource {
     }
 
     @Override
-    public boolean staysOpen(Throwable refusal) {
-        counts.add(Status.fromThrowable(refusal));
+    public boolean staysOpen(Throwable rejection) {
+        counts.add(Status.fromThrowable(rejection));
         try {
             boolean isClosed = never.await(random.nextInt(PAUSE_MILLIS), TimeUnit.MILLISECONDS);
             move();

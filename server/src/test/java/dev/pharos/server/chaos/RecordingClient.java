@@ -213,10 +213,10 @@ final class RecordingClient implements Runnable {
         ClientOperationResult operationResult;
         try {
             operationResult = reading.apply(answer.get());
-        } catch (ExecutionException refused) {
-            counter.refused(refused);
+        } catch (ExecutionException rejected) {
+            counter.rejected(rejected);
             giveUp(input, operation);
-            isOver |= !source.staysOpen(refused.getCause());
+            isOver |= !source.staysOpen(rejected.getCause());
             return;
         } catch (InterruptedException impossible) {
             throw new AssertionError(impossible);

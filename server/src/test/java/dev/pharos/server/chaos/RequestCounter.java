@@ -11,7 +11,7 @@ final class RequestCounter {
 
     private int done;
     private boolean isOver;
-    private String lastRefusal = "none";
+    private String lastRejection = "none";
 
     synchronized void oneMore() {
         done++;
@@ -19,8 +19,8 @@ final class RequestCounter {
     }
 
     /** Notes why a client was rejected, for error messages. */
-    synchronized void refused(Throwable reason) {
-        lastRefusal = String.valueOf(reason);
+    synchronized void rejected(Throwable reason) {
+        lastRejection = String.valueOf(reason);
     }
 
     /** Ends the load. */
@@ -43,8 +43,8 @@ final class RequestCounter {
         while (done < count && !isOver) {
             long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             if (left <= 0) {
-                throw new AssertionError(
-                        "only " + done + " of " + count + " requests were answered; the last refusal: " + lastRefusal);
+                throw new AssertionError("only " + done + " of " + count + " requests were answered; the last refusal: "
+                        + lastRejection);
             }
             try {
                 wait(left);

@@ -41,8 +41,8 @@ final class SerializableReader implements Runnable {
         while (reads.size() < MAX_READS && counter.await(counter.done() + 3)) {
             try {
                 read();
-            } catch (StatusRuntimeException refused) {
-                counter.refused(refused);
+            } catch (StatusRuntimeException rejected) {
+                counter.rejected(rejected);
             }
         }
     }

@@ -23,8 +23,8 @@ public final class SingleLeaseRenewal implements StreamObserver<LeaseKeepAliveRe
         questions.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
         try {
             return renewal.answer.join();
-        } catch (CompletionException refused) {
-            throw Status.fromThrowable(refused.getCause()).asRuntimeException();
+        } catch (CompletionException rejected) {
+            throw Status.fromThrowable(rejected.getCause()).asRuntimeException();
         } finally {
             questions.onCompleted();
         }

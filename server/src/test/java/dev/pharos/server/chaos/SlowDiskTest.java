@@ -96,7 +96,7 @@ class SlowDiskTest {
     private static boolean holds(BooleanSupplier condition) {
         try {
             return condition.getAsBoolean();
-        } catch (StatusRuntimeException refused) {
+        } catch (StatusRuntimeException rejected) {
             return false;
         }
     }

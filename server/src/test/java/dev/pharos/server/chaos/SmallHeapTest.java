@@ -63,7 +63,7 @@ class SmallHeapTest {
     private Path folder;
 
     @Test
-    void large_ranges_are_read_and_those_that_have_to_be_sorted_are_refused_with_a_way_out()
+    void large_ranges_are_read_and_those_that_have_to_be_sorted_are_rejected_with_a_way_out()
             throws InvalidProtocolBufferException {
         ServerSettings setting = ServerSettings.in(folder).withJvm("-Xmx100m");
         try (TestServerProcess server = TestServerProcess.start(setting);
@@ -84,11 +84,11 @@ class SmallHeapTest {
                             .range(sorted.toBuilder().setKeysOnly(true).build())
                             .getKvsCount())
                     .isEqualTo(PAIRS);
-            StatusRuntimeException refused = catchThrowableOfType(
+            StatusRuntimeException rejected = catchThrowableOfType(
                     StatusRuntimeException.class, () -> client.kv().range(sorted));
-            assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-            assertThat(refused.getStatus().getDescription()).isEqualTo("etcdserver: request is too large");
-            assertThat(advice(refused)).contains("60", "in pages", "revision");
+            assertThat(rejected.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+            assertThat(rejected.getStatus().getDescription()).isEqualTo("etcdserver: request is too large");
+            assertThat(advice(rejected)).contains("60", "in pages", "revision");
             assertThat(server.isAlive()).as(server::describe).isTrue();
         }
     }
@@ -107,7 +107,7 @@ class SmallHeapTest {
     }
 
     @Test
-    void transactions_of_many_empty_operations_are_refused_before_objects_are_made_of_them() throws Exception {
+    void transactions_of_many_empty_operations_are_rejected_before_objects_are_made_of_them() throws Exception {
         ServerSettings setting = ServerSettings.in(folder).withJvm("-Xmx100m", "-XX:ActiveProcessorCount=8");
         TxnRequest empty = TxnRequest.newBuilder()
                 .addAllSuccess(Collections.nCopies(1_000_000, RequestOp.getDefaultInstance()))
@@ -165,7 +165,7 @@ class SmallHeapTest {
     }
 
     @Test
-    void keys_are_refused_before_they_fill_the_heap_until_others_are_deleted() {
+    void keys_are_rejected_before_they_fill_the_heap_until_others_are_deleted() {
         ServerSettings setting = ServerSettings.in(folder).withJvm("-Xmx100m");
         long keys;
         try (TestServerProcess server = TestServerProcess.start(setting);
@@ -248,8 +248,8 @@ class SmallHeapTest {
         for (int keys = 0; ; keys += 100) {
             try {
                 client.kv().txn(keys(keys, 1, 240));
-            } catch (StatusRuntimeException refused) {
-                assertThat(refused.getStatus().getDescription())
+            } catch (StatusRuntimeException rejected) {
+                assertThat(rejected.getStatus().getDescription())
                         .as(server::describe)
                         .isEqualTo("etcdserver: mvcc: database space exceeded");
                 return keys;
@@ -326,20 +326,20 @@ class SmallHeapTest {
                     + response.getResponses(response.getResponsesCount() - 1)
                             .getResponseRange()
                             .getKvsCount();
-        } catch (ExecutionException refused) {
-            return String.valueOf(Status.fromThrowable(refused).getDescription());
+        } catch (ExecutionException rejected) {
+            return String.valueOf(Status.fromThrowable(rejected).getDescription());
         }
     }
 
-    private static String advice(StatusRuntimeException refused) throws InvalidProtocolBufferException {
-        com.google.rpc.Status status = StatusProto.fromThrowable(refused);
+    private static String advice(StatusRuntimeException rejected) throws InvalidProtocolBufferException {
+        com.google.rpc.Status status = StatusProto.fromThrowable(rejected);
         assertThat(status).isNotNull();
         Any detail = status.getDetails(0);
         return detail.unpack(LocalizedMessage.class).getMessage();
     }
 
     @Test
-    void a_heap_that_is_too_small_is_refused_at_the_start() {
+    void a_heap_that_is_too_small_is_rejected_at_the_start() {
         try (TestServerProcess server =
                 TestServerProcess.launch(ServerSettings.in(folder).withJvm("-Xmx64m"))) {
             assertThat(server.awaitEnd()).isEqualTo(1);

@@ -73,7 +73,7 @@ class StartTest {
     }
 
     @Test
-    void a_second_server_on_the_same_folder_is_refused_and_the_first_goes_on() {
+    void a_second_server_on_the_same_folder_is_rejected_and_the_first_goes_on() {
         ServerSettings setting = ServerSettings.in(folder);
         try (TestServerProcess first = TestServerProcess.start(setting);
                 TestServerProcess second = TestServerProcess.launch(setting.elsewhere());

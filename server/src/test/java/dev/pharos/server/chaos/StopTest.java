@@ -202,8 +202,8 @@ class StopTest {
                         answer.get();
                         busy.countDown();
                         again(call, end, busy);
-                    } catch (ExecutionException refused) {
-                        end.complete(Status.fromThrowable(refused));
+                    } catch (ExecutionException rejected) {
+                        end.complete(Status.fromThrowable(rejected));
                     } catch (InterruptedException never) {
                         Thread.currentThread().interrupt();
                     }

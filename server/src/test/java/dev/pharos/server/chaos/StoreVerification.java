@@ -266,9 +266,9 @@ final class StoreVerification {
         try {
             checkState(revision);
             broken.add("revision " + revision + " is compacted and can be read");
-        } catch (StatusRuntimeException refused) {
-            if (refused.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
-                broken.add("revision " + revision + " is compacted, and reading it says " + refused.getStatus());
+        } catch (StatusRuntimeException rejected) {
+            if (rejected.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
+                broken.add("revision " + revision + " is compacted, and reading it says " + rejected.getStatus());
             }
         }
     }

@@ -65,7 +65,7 @@ final class V2Workload {
                     default -> write(member, "DELETE", scratch + "?recursive=true", "");
                 }
             } catch (UncheckedIOException unreachable) {
-                requests.refused(unreachable);
+                requests.rejected(unreachable);
             }
             Pause.millis(random.nextInt(20));
         }

@@ -65,7 +65,7 @@ class CommandLineReaderTest {
                         + " gate: Nope",
             })
     void an_invalid_flag_prints_the_usage_and_exits_with_2(String argument, String text) {
-        ConfigResult.Failure failure = TestConfigReader.refused(argument);
+        ConfigResult.Failure failure = TestConfigReader.rejected(argument);
         assertThat(failure.exitCode()).isEqualTo(2);
         assertThat(failure.stderr()).startsWith(text + "\nUsage:\n");
         assertThat(failure.notices()).isEmpty();
@@ -73,16 +73,16 @@ class CommandLineReaderTest {
 
     @Test
     void a_url_without_a_scheme_gets_a_hint() {
-        assertThat(TestConfigReader.refused("--listen-client-urls", "127.0.0.1:2379")
+        assertThat(TestConfigReader.rejected("--listen-client-urls", "127.0.0.1:2379")
                         .stderr())
                 .endsWith("--listen-client-urls http://127.0.0.1:2379\n");
     }
 
     @Test
     void an_argument_that_is_not_a_flag_is_an_error() {
-        assertThat(TestConfigReader.error(TestConfigReader.refused("--pre-vote", "false")))
+        assertThat(TestConfigReader.error(TestConfigReader.rejected("--pre-vote", "false")))
                 .isEqualTo("\"false\" is not a valid flag");
-        assertThat(TestConfigReader.error(TestConfigReader.refused("--", "--name=a")))
+        assertThat(TestConfigReader.error(TestConfigReader.rejected("--", "--name=a")))
                 .isEqualTo("\"--name=a\" is not a valid flag");
     }
 
@@ -94,8 +94,8 @@ class CommandLineReaderTest {
     }
 
     @Test
-    void the_subcommands_of_etcd_are_refused() {
-        ConfigResult.Failure failure = TestConfigReader.refused("gateway", "start");
+    void the_subcommands_of_etcd_are_rejected() {
+        ConfigResult.Failure failure = TestConfigReader.rejected("gateway", "start");
         assertThat(failure.exitCode()).isEqualTo(1);
         assertThat(TestConfigReader.messages(failure.notices()))
                 .containsExactly("gateway is a command of bin/pharos agent");

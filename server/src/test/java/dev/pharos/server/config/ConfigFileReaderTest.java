@@ -132,14 +132,14 @@ class ConfigFileReaderTest {
                 "client-transport-security: abc|string into Go struct field configYAML.client-transport-security of"
                         + " type embed.securityConfig",
             })
-    void a_value_of_another_type_is_refused(String content, String text) throws IOException {
-        assertThat(TestConfigReader.error(TestConfigReader.refused("--config-file", file(content))))
+    void a_value_of_another_type_is_rejected(String content, String text) throws IOException {
+        assertThat(TestConfigReader.error(TestConfigReader.rejected("--config-file", file(content))))
                 .isEqualTo(MISMATCH + text);
     }
 
     @Test
     void an_invalid_url_is_reported_on_standard_error() throws IOException {
-        ConfigResult.Failure failure = TestConfigReader.refused("--config-file", file("listen-peer-urls: foo"));
+        ConfigResult.Failure failure = TestConfigReader.rejected("--config-file", file("listen-peer-urls: foo"));
         assertThat(failure.exitCode()).isEqualTo(1);
         assertThat(failure.stderr())
                 .isEqualTo("unexpected error setting up listen-peer-urls: URL scheme must be http, https, unix, or"
@@ -147,17 +147,17 @@ class ConfigFileReaderTest {
     }
 
     @Test
-    void an_unknown_cluster_state_is_refused() throws IOException {
+    void an_unknown_cluster_state_is_rejected() throws IOException {
         assertThat(TestConfigReader.error(
-                        TestConfigReader.refused("--config-file", file("initial-cluster-state: old"))))
+                        TestConfigReader.rejected("--config-file", file("initial-cluster-state: old"))))
                 .isEqualTo("unexpected clusterState \"old\"");
     }
 
     @Test
     void a_missing_or_malformed_file_is_reported() throws IOException {
-        assertThat(TestConfigReader.error(TestConfigReader.refused("--config-file=/none/x.yml")))
+        assertThat(TestConfigReader.error(TestConfigReader.rejected("--config-file=/none/x.yml")))
                 .isEqualTo("open /none/x.yml: no such file or directory");
-        assertThat(TestConfigReader.error(TestConfigReader.refused("--config-file", file("a: [b"))))
+        assertThat(TestConfigReader.error(TestConfigReader.rejected("--config-file", file("a: [b"))))
                 .startsWith("error converting YAML to JSON: yaml: ");
     }
 }

@@ -57,8 +57,8 @@ class OptionValidatorTest {
                 "--auth-token=jwt|auth: invalid auth options: --auth-token=jwt needs a sign-method, such as ES256",
                 "--proxy=on|v2 proxy is gone, and --proxy can't be configured as \"on\"",
             })
-    void invalid_options_are_refused_with_the_messages_of_etcd(String arguments, String text) {
-        assertThat(TestConfigReader.error(TestConfigReader.refused(arguments.split(" "))))
+    void invalid_options_are_rejected_with_the_messages_of_etcd(String arguments, String text) {
+        assertThat(TestConfigReader.error(TestConfigReader.rejected(arguments.split(" "))))
                 .isEqualTo(text);
     }
 
@@ -89,11 +89,11 @@ class OptionValidatorTest {
     @Test
     void checks_of_client_certificates_need_a_ca() {
         for (String flag : List.of("--peer-client-cert-auth", "--peer-crl-file=f", "--peer-cert-allowed-cn=n")) {
-            assertThat(TestConfigReader.error(TestConfigReader.refused(
+            assertThat(TestConfigReader.error(TestConfigReader.rejected(
                             "--listen-peer-urls=https://127.0.0.1:1", "--peer-auto-tls", flag)))
                     .contains("needs --peer-trusted-ca-file");
         }
-        assertThat(TestConfigReader.error(TestConfigReader.refused(
+        assertThat(TestConfigReader.error(TestConfigReader.rejected(
                         "--listen-metrics-urls=https://127.0.0.1:1", "--auto-tls", "--client-cert-auth")))
                 .contains("needs --trusted-ca-file");
     }

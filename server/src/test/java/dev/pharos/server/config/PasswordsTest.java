@@ -46,7 +46,7 @@ class PasswordsTest {
     @ParameterizedTest
     @ValueSource(strings = {"password: 's3cret", "password: *s3cret"})
     void the_log_has_no_password_from_a_malformed_file(String text) throws IOException {
-        assertHidden(TestConfigReader.refused("--config-file=" + Files.writeString(folder.resolve("file"), text)));
+        assertHidden(TestConfigReader.rejected("--config-file=" + Files.writeString(folder.resolve("file"), text)));
     }
 
     @Test
@@ -59,7 +59,7 @@ class PasswordsTest {
     @Test
     void the_password_can_be_in_a_file() throws IOException {
         String flag = "--discovery-password-file=" + folder.resolve("file");
-        assertThat(TestConfigReader.error(TestConfigReader.refused(flag))).startsWith("cannot read");
+        assertThat(TestConfigReader.error(TestConfigReader.rejected(flag))).startsWith("cannot read");
         Files.writeString(folder.resolve("file"), "two words\n");
         assertThat(TestConfigReader.options(flag)
                         .bootstrap()

@@ -24,7 +24,7 @@ final class TestConfigReader {
         return accepted(Map.of(), arguments).options();
     }
 
-    static ConfigResult.Failure refused(String... arguments) {
+    static ConfigResult.Failure rejected(String... arguments) {
         ConfigResult result = read(Map.of(), arguments);
         assertThat(result).isInstanceOf(ConfigResult.Failure.class);
         return (ConfigResult.Failure) result;

@@ -1,6 +1,6 @@
 package dev.pharos.server.contract;
 
-import static dev.pharos.server.contract.SingleMember.assertRefused;
+import static dev.pharos.server.contract.SingleMember.assertRejected;
 import static dev.pharos.server.contract.SingleMember.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -71,19 +71,19 @@ final class LeaseContractTest {
     }
 
     @Test
-    void rule_7_1_ids_are_chosen_taken_or_refused() {
+    void rule_7_1_ids_are_chosen_taken_or_rejected() {
         assertThat(grant(0, 100).getID()).isPositive();
         assertThat(grant(-3, 100).getID()).isEqualTo(-3);
-        assertRefused(EtcdError.LEASE_EXISTS, () -> grant(-3, 100));
+        assertRejected(EtcdError.LEASE_EXISTS, () -> grant(-3, 100));
     }
 
     @Test
-    void rule_7_2_a_short_ttl_is_raised_and_a_too_long_one_refused() {
+    void rule_7_2_a_short_ttl_is_raised_and_a_too_long_one_rejected() {
         assertThat(grant(1, 0).getTTL()).isEqualTo(2);
         assertThat(grant(2, -5).getTTL()).isEqualTo(2);
         assertThat(grant(3, 3).getTTL()).isEqualTo(3);
         assertThat(grant(4, LONGEST_TTL).getTTL()).isEqualTo(LONGEST_TTL);
-        assertRefused(EtcdError.LEASE_TTL_TOO_LARGE, () -> grant(5, LONGEST_TTL + 1));
+        assertRejected(EtcdError.LEASE_TTL_TOO_LARGE, () -> grant(5, LONGEST_TTL + 1));
     }
 
     @Test
@@ -148,7 +148,7 @@ final class LeaseContractTest {
                     .extracting(event -> event.getKv().getModRevision())
                     .containsOnly(4L);
         }
-        assertRefused(EtcdError.LEASE_NOT_FOUND, () -> revoke(1));
+        assertRejected(EtcdError.LEASE_NOT_FOUND, () -> revoke(1));
         grant(2, 100);
         revoke(2);
         assertThat(member.revision()).isEqualTo(4);

@@ -1,6 +1,6 @@
 package dev.pharos.server.contract;
 
-import static dev.pharos.server.contract.SingleMember.assertRefused;
+import static dev.pharos.server.contract.SingleMember.assertRejected;
 import static dev.pharos.server.contract.SingleMember.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -69,7 +69,7 @@ final class MaintenanceContractTest extends SingleMemberFixture {
         var status = member.connection.auth().authStatus(AuthStatusRequest.getDefaultInstance());
         assertThat(status.getEnabled()).isFalse();
         assertThat(status.getAuthRevision()).isEqualTo(1);
-        assertRefused(
+        assertRejected(
                 EtcdError.AUTH_NOT_ENABLED,
                 () -> member.connection
                         .auth()
@@ -113,11 +113,11 @@ final class MaintenanceContractTest extends SingleMemberFixture {
     }
 
     @Test
-    void rule_10_2_what_would_pass_the_quota_is_refused_and_raises_the_alarm(
+    void rule_10_2_what_would_pass_the_quota_is_rejected_and_raises_the_alarm(
             @TempDir(factory = MemoryFolder.class) Path folder) throws InterruptedException {
         try (SingleMember small = SingleMember.start(folder, "--quota-backend-bytes=1")) {
-            assertRefused(EtcdError.NO_SPACE, () -> small.put("a", "1"));
-            assertRefused(EtcdError.NO_SPACE, () -> small.grant(1, 100));
+            assertRejected(EtcdError.NO_SPACE, () -> small.put("a", "1"));
+            assertRejected(EtcdError.NO_SPACE, () -> small.grant(1, 100));
             StatusResponse status = small.connection.maintenance().status(StatusRequest.getDefaultInstance());
             assertThat(status.getErrorsList())
                     .containsExactly("memberID:"
@@ -127,16 +127,16 @@ final class MaintenanceContractTest extends SingleMemberFixture {
     }
 
     @Test
-    void rule_10_3_without_space_puts_and_grants_are_refused_and_the_rest_works() {
+    void rule_10_3_without_space_puts_and_grants_are_rejected_and_the_rest_works() {
         member.put("a", "1");
         alarm(AlarmAction.ACTIVATE, 1, AlarmType.NOSPACE);
-        assertRefused(EtcdError.NO_SPACE, () -> member.put("a", "2"));
-        assertRefused(EtcdError.NO_SPACE, () -> member.grant(1, 100));
+        assertRejected(EtcdError.NO_SPACE, () -> member.put("a", "2"));
+        assertRejected(EtcdError.NO_SPACE, () -> member.grant(1, 100));
         TxnRequest putting = TxnRequest.newBuilder()
                 .addFailure(RequestOp.newBuilder()
                         .setRequestPut(PutRequest.newBuilder().setKey(bytes("a"))))
                 .build();
-        assertRefused(EtcdError.NO_SPACE, () -> member.connection.kv().txn(putting));
+        assertRejected(EtcdError.NO_SPACE, () -> member.connection.kv().txn(putting));
         assertThat(member.get("a").getKvsCount()).isEqualTo(1);
         assertThat(member.delete("a", "").getDeleted()).isEqualTo(1);
         member.compact(2);
@@ -149,10 +149,10 @@ final class MaintenanceContractTest extends SingleMemberFixture {
         member.put("a", "1");
         alarm(AlarmAction.ACTIVATE, 1, AlarmType.NOSPACE);
         alarm(AlarmAction.ACTIVATE, 1, AlarmType.CORRUPT);
-        assertRefused(EtcdError.CORRUPT, () -> member.put("a", "2"));
-        assertRefused(EtcdError.CORRUPT, () -> member.delete("a", ""));
-        assertRefused(EtcdError.CORRUPT, () -> member.compact(1));
-        assertRefused(EtcdError.CORRUPT, () -> member.grant(1, 100));
+        assertRejected(EtcdError.CORRUPT, () -> member.put("a", "2"));
+        assertRejected(EtcdError.CORRUPT, () -> member.delete("a", ""));
+        assertRejected(EtcdError.CORRUPT, () -> member.compact(1));
+        assertRejected(EtcdError.CORRUPT, () -> member.grant(1, 100));
         assertThat(member.get("a").getKvsCount()).isEqualTo(1);
         TxnRequest reading = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestRange(SingleMember.keys("a", "")))
@@ -219,12 +219,12 @@ final class MaintenanceContractTest extends SingleMemberFixture {
     }
 
     @Test
-    void rule_10_8_hashes_of_the_future_and_of_what_was_compacted_are_refused() {
+    void rule_10_8_hashes_of_the_future_and_of_what_was_compacted_are_rejected() {
         member.put("a", "1");
         member.put("a", "2");
         member.compact(3);
-        assertRefused(EtcdError.FUTURE_REVISION, () -> hash(4));
-        assertRefused(EtcdError.COMPACTED, () -> hash(2));
+        assertRejected(EtcdError.FUTURE_REVISION, () -> hash(4));
+        assertRejected(EtcdError.COMPACTED, () -> hash(2));
     }
 
     @Test
@@ -276,7 +276,7 @@ final class MaintenanceContractTest extends SingleMemberFixture {
 
     @Test
     void rule_10_11_leadership_moves_only_to_a_voting_member() {
-        assertRefused(EtcdError.BAD_LEADER_TRANSFEREE, () -> moveTo(5));
+        assertRejected(EtcdError.BAD_LEADER_TRANSFEREE, () -> moveTo(5));
         moveTo(status().getLeader());
     }
 
@@ -292,9 +292,9 @@ final class MaintenanceContractTest extends SingleMemberFixture {
 
     @Test
     void rule_10_12_a_downgrade_goes_one_minor_version_down() {
-        assertRefused(EtcdError.INVALID_DOWNGRADE_TARGET, () -> downgrade(DowngradeAction.VALIDATE, "3.4.0"));
-        assertRefused(EtcdError.WRONG_DOWNGRADE_VERSION_FORMAT, () -> downgrade(DowngradeAction.VALIDATE, "new"));
-        assertRefused(EtcdError.WRONG_DOWNGRADE_VERSION_FORMAT, () -> downgrade(DowngradeAction.ENABLE, ""));
+        assertRejected(EtcdError.INVALID_DOWNGRADE_TARGET, () -> downgrade(DowngradeAction.VALIDATE, "3.4.0"));
+        assertRejected(EtcdError.WRONG_DOWNGRADE_VERSION_FORMAT, () -> downgrade(DowngradeAction.VALIDATE, "new"));
+        assertRejected(EtcdError.WRONG_DOWNGRADE_VERSION_FORMAT, () -> downgrade(DowngradeAction.ENABLE, ""));
         assertThat(downgrade(DowngradeAction.VALIDATE, "3.5")).isEqualTo("3.6");
         assertThat(downgrade(DowngradeAction.CANCEL, "")).isEqualTo("3.6");
     }

@@ -1,7 +1,7 @@
 package dev.pharos.server.contract;
 
 import static dev.pharos.server.contract.SingleMember.ALL;
-import static dev.pharos.server.contract.SingleMember.assertRefused;
+import static dev.pharos.server.contract.SingleMember.assertRejected;
 import static dev.pharos.server.contract.SingleMember.bytes;
 import static dev.pharos.server.contract.SingleMember.everything;
 import static dev.pharos.server.contract.SingleMember.keys;
@@ -53,18 +53,18 @@ final class RangeContractTest extends SingleMemberFixture {
     }
 
     @Test
-    void rule_2_2_an_empty_key_is_refused() {
-        assertRefused(EtcdError.EMPTY_KEY, () -> member.get(""));
-        assertRefused(EtcdError.EMPTY_KEY, () -> member.range(keys("", "z")));
+    void rule_2_2_an_empty_key_is_rejected() {
+        assertRejected(EtcdError.EMPTY_KEY, () -> member.get(""));
+        assertRejected(EtcdError.EMPTY_KEY, () -> member.range(keys("", "z")));
     }
 
     @Test
-    void rule_2_3_future_and_compacted_revisions_are_refused_and_the_compact_revision_is_readable() {
+    void rule_2_3_future_and_compacted_revisions_are_rejected_and_the_compact_revision_is_readable() {
         putAll("a", "a", "a");
         member.compact(3);
-        assertRefused(
+        assertRejected(
                 EtcdError.FUTURE_REVISION, () -> member.range(keys("a", "").setRevision(5)));
-        assertRefused(EtcdError.COMPACTED, () -> member.range(keys("a", "").setRevision(2)));
+        assertRejected(EtcdError.COMPACTED, () -> member.range(keys("a", "").setRevision(2)));
         assertThat(member.range(keys("a", "").setRevision(3)).getKvs(0).getModRevision())
                 .isEqualTo(3);
         assertThat(member.range(keys("a", "").setRevision(-1)).getKvs(0).getModRevision())
@@ -143,10 +143,10 @@ final class RangeContractTest extends SingleMemberFixture {
     }
 
     @Test
-    void rule_2_8_unknown_sort_options_are_refused() {
-        assertRefused(
+    void rule_2_8_unknown_sort_options_are_rejected() {
+        assertRejected(
                 EtcdError.INVALID_SORT_OPTION, () -> member.range(everything().setSortOrderValue(3)));
-        assertRefused(
+        assertRejected(
                 EtcdError.INVALID_SORT_OPTION, () -> member.range(everything().setSortTargetValue(-1)));
     }
 
@@ -194,7 +194,7 @@ final class RangeContractTest extends SingleMemberFixture {
     }
 
     @Test
-    void rule_2_12_a_streamed_range_refuses_orders_and_filters() {
+    void rule_2_12_a_streamed_range_rejects_orders_and_filters() {
         Status order = SingleMember.failure(() -> member.connection
                 .kv()
                 .rangeStream(sorted(SortOrder.DESCEND, SortTarget.KEY).build())

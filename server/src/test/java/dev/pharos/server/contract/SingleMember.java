@@ -115,7 +115,7 @@ final class SingleMember implements AutoCloseable {
         return WatchRecorder.open(connection);
     }
 
-    static void assertRefused(EtcdError error, ThrowingCallable call) {
+    static void assertRejected(EtcdError error, ThrowingCallable call) {
         Status status = failure(call);
         assertThat(status.getDescription()).isEqualTo(error.message());
         assertThat(status.getCode()).isEqualTo(error.toStatus().getCode());

@@ -1,7 +1,7 @@
 package dev.pharos.server.contract;
 
 import static dev.pharos.server.contract.SingleMember.ALL;
-import static dev.pharos.server.contract.SingleMember.assertRefused;
+import static dev.pharos.server.contract.SingleMember.assertRejected;
 import static dev.pharos.server.contract.SingleMember.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -146,23 +146,23 @@ final class TxnContractTest extends SingleMemberFixture {
     }
 
     @Test
-    void rule_4_6_a_refused_step_leaves_no_trace_of_the_others() {
+    void rule_4_6_a_rejected_step_leaves_no_trace_of_the_others() {
         RequestOp noLease = RequestOp.newBuilder()
                 .setRequestPut(PutRequest.newBuilder().setKey(bytes("b")).setLease(99))
                 .build();
-        assertRefused(
+        assertRejected(
                 EtcdError.LEASE_NOT_FOUND,
                 () -> run(TxnRequest.newBuilder().addSuccess(put("a", "1")).addSuccess(noLease)));
         RequestOp future = RequestOp.newBuilder()
                 .setRequestRange(SingleMember.keys("a", "").setRevision(99))
                 .build();
-        assertRefused(
+        assertRejected(
                 EtcdError.FUTURE_REVISION,
                 () -> run(TxnRequest.newBuilder().addSuccess(put("a", "1")).addSuccess(future)));
         RequestOp ignoring = RequestOp.newBuilder()
                 .setRequestPut(PutRequest.newBuilder().setKey(bytes("b")).setIgnoreValue(true))
                 .build();
-        assertRefused(
+        assertRejected(
                 EtcdError.KEY_NOT_FOUND,
                 () -> run(TxnRequest.newBuilder().addSuccess(put("a", "1")).addSuccess(ignoring)));
         assertThat(member.get("a").getKvsCount()).isZero();
@@ -176,8 +176,8 @@ final class TxnContractTest extends SingleMemberFixture {
         RequestOp negative = RequestOp.newBuilder()
                 .setRequestRange(SingleMember.keys("a", "").setRevision(-1))
                 .build();
-        assertRefused(EtcdError.COMPACTED, () -> run(TxnRequest.newBuilder().addSuccess(negative)));
-        assertRefused(
+        assertRejected(EtcdError.COMPACTED, () -> run(TxnRequest.newBuilder().addSuccess(negative)));
+        assertRejected(
                 EtcdError.COMPACTED,
                 () -> run(TxnRequest.newBuilder().addSuccess(put("b", "1")).addSuccess(negative)));
     }
@@ -190,8 +190,8 @@ final class TxnContractTest extends SingleMemberFixture {
         }
         assertThat(run(max).getResponsesCount()).isEqualTo(MAX_OPERATIONS);
         TxnRequest.Builder tooMany = max.clone().addSuccess(get("a"));
-        assertRefused(EtcdError.TOO_MANY_OPERATIONS, () -> run(tooMany));
-        assertRefused(
+        assertRejected(EtcdError.TOO_MANY_OPERATIONS, () -> run(tooMany));
+        assertRejected(
                 EtcdError.TOO_MANY_OPERATIONS, () -> run(TxnRequest.newBuilder().addSuccess(nested(max))));
     }
 
@@ -202,17 +202,17 @@ final class TxnContractTest extends SingleMemberFixture {
             deepest = TxnRequest.newBuilder().addSuccess(nested(deepest));
         }
         TxnRequest.Builder tooDeep = TxnRequest.newBuilder().addSuccess(nested(deepest));
-        assertRefused(EtcdError.TOO_MANY_OPERATIONS, () -> run(tooDeep));
+        assertRejected(EtcdError.TOO_MANY_OPERATIONS, () -> run(tooDeep));
         ClientCalls.blockingUnaryCall(member.connection.channel(), DEEP_ANSWERS, CallOptions.DEFAULT, deepest.build());
         assertThat(member.get("a").getKvsCount()).isOne();
     }
 
     @Test
     void rule_4_8_a_branch_changes_no_key_twice() {
-        assertRefused(
+        assertRejected(
                 EtcdError.DUPLICATE_KEY,
                 () -> run(TxnRequest.newBuilder().addFailure(put("a", "1")).addFailure(put("a", "2"))));
-        assertRefused(
+        assertRejected(
                 EtcdError.DUPLICATE_KEY,
                 () -> run(TxnRequest.newBuilder()
                         .addSuccess(delete("a", bytes("c")))
@@ -230,16 +230,17 @@ final class TxnContractTest extends SingleMemberFixture {
         RequestOp putting = nested(TxnRequest.newBuilder().addSuccess(put("a", "1")));
         RequestOp deleting = nested(TxnRequest.newBuilder().addSuccess(delete("a", ByteString.EMPTY)));
         run(TxnRequest.newBuilder().addSuccess(putting).addSuccess(deleting));
-        assertRefused(
+        assertRejected(
                 EtcdError.DUPLICATE_KEY,
                 () -> run(TxnRequest.newBuilder().addSuccess(deleting).addSuccess(putting)));
     }
 
     @Test
-    void rule_4_9_an_operation_that_is_not_set_is_refused() {
-        assertRefused(
+    void rule_4_9_an_operation_that_is_not_set_is_rejected() {
+        assertRejected(
                 EtcdError.KEY_NOT_FOUND, () -> run(TxnRequest.newBuilder().addSuccess(RequestOp.getDefaultInstance())));
-        assertRefused(EtcdError.EMPTY_KEY, () -> run(TxnRequest.newBuilder().addCompare(Compare.getDefaultInstance())));
+        assertRejected(
+                EtcdError.EMPTY_KEY, () -> run(TxnRequest.newBuilder().addCompare(Compare.getDefaultInstance())));
     }
 
     @Test

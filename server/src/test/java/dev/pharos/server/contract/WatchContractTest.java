@@ -75,14 +75,14 @@ final class WatchContractTest extends SingleMemberFixture {
     }
 
     @Test
-    void rule_6_2_an_id_in_use_is_refused() throws InterruptedException {
+    void rule_6_2_an_id_in_use_is_rejected() throws InterruptedException {
         watch.create(key("a").setWatchId(5));
-        assertRefused(watch.create(key("a").setWatchId(5)), WatchCancelReason.DUPLICATE_WATCH_ID.text());
+        assertRejected(watch.create(key("a").setWatchId(5)), WatchCancelReason.DUPLICATE_WATCH_ID.text());
         assertThat(WatchCancelReason.DUPLICATE_WATCH_ID.text())
                 .isEqualTo("mvcc: duplicate watch ID provided on the WatchStream");
     }
 
-    private static void assertRefused(WatchResponse answer, String reason) {
+    private static void assertRejected(WatchResponse answer, String reason) {
         assertThat(answer.getCreated()).isTrue();
         assertThat(answer.getCanceled()).isTrue();
         assertThat(answer.getWatchId()).isEqualTo(-1);
@@ -90,11 +90,11 @@ final class WatchContractTest extends SingleMemberFixture {
     }
 
     @Test
-    void rule_6_3_an_empty_key_is_the_least_one_and_an_empty_range_is_refused() throws InterruptedException {
+    void rule_6_3_an_empty_key_is_the_least_one_and_an_empty_range_is_rejected() throws InterruptedException {
         watch.create(WatchCreateRequest.newBuilder().setRangeEnd(ALL));
         member.put("a", "1");
         assertThat(watch.events(1)).hasSize(1);
-        assertRefused(watch.create(key("b").setRangeEnd(bytes("a"))), "mvcc: watcher range is empty");
+        assertRejected(watch.create(key("b").setRangeEnd(bytes("a"))), "mvcc: watcher range is empty");
     }
 
     @Test
@@ -102,7 +102,7 @@ final class WatchContractTest extends SingleMemberFixture {
         member.put("a", "1");
         watch.create(key("a"));
         watch.create(key("a").setStartRevision(4));
-        assertRefused(
+        assertRejected(
                 watch.create(key("a").setStartRevision(-1)), "etcdserver: mvcc: required revision has been compacted");
         member.put("a", "2");
         // Before the next put, whose event could otherwise come in the same response.

@@ -1,7 +1,7 @@
 package dev.pharos.server.contract;
 
 import static dev.pharos.server.contract.SingleMember.ALL;
-import static dev.pharos.server.contract.SingleMember.assertRefused;
+import static dev.pharos.server.contract.SingleMember.assertRejected;
 import static dev.pharos.server.contract.SingleMember.bytes;
 import static dev.pharos.server.contract.SingleMember.failure;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,19 +56,19 @@ final class WriteContractTest extends SingleMemberFixture {
 
     @Test
     void rule_3_2_ignored_parts_must_be_there_and_must_not_be_given() {
-        assertRefused(EtcdError.KEY_NOT_FOUND, () -> member.put(put("a").setIgnoreValue(true)));
-        assertRefused(EtcdError.KEY_NOT_FOUND, () -> member.put(put("a").setIgnoreLease(true)));
-        assertRefused(
+        assertRejected(EtcdError.KEY_NOT_FOUND, () -> member.put(put("a").setIgnoreValue(true)));
+        assertRejected(EtcdError.KEY_NOT_FOUND, () -> member.put(put("a").setIgnoreLease(true)));
+        assertRejected(
                 EtcdError.VALUE_PROVIDED,
                 () -> member.put(put("a").setIgnoreValue(true).setValue(bytes("1"))));
-        assertRefused(
+        assertRejected(
                 EtcdError.LEASE_PROVIDED,
                 () -> member.put(put("a").setIgnoreLease(true).setLease(7)));
     }
 
     @Test
     void rule_3_3_a_lease_must_exist_and_each_put_attaches_anew() {
-        assertRefused(EtcdError.LEASE_NOT_FOUND, () -> member.put(put("a").setLease(7)));
+        assertRejected(EtcdError.LEASE_NOT_FOUND, () -> member.put(put("a").setLease(7)));
         member.grant(7, 1000);
         member.put(put("a").setLease(7));
         assertThat(member.get("a").getKvs(0).getLease()).isEqualTo(7);
@@ -83,7 +83,7 @@ final class WriteContractTest extends SingleMemberFixture {
         DeleteRangeResponse answer = member.delete("a", "c");
         assertThat(answer.getDeleted()).isEqualTo(2);
         assertThat(answer.getPrevKvsList()).extracting("key").containsExactly(bytes("a"), bytes("b"));
-        assertRefused(EtcdError.EMPTY_KEY, () -> member.delete("", "c"));
+        assertRejected(EtcdError.EMPTY_KEY, () -> member.delete("", "c"));
         assertThat(member.connection
                         .kv()
                         .deleteRange(DeleteRangeRequest.newBuilder()
@@ -95,14 +95,14 @@ final class WriteContractTest extends SingleMemberFixture {
     }
 
     @Test
-    void rule_5_1_compaction_refuses_what_was_compacted_and_the_future() {
+    void rule_5_1_compaction_rejects_what_was_compacted_and_the_future() {
         member.put("a", "1");
         member.put("a", "2");
         member.compact(2);
-        assertRefused(EtcdError.COMPACTED, () -> member.compact(2));
-        assertRefused(EtcdError.COMPACTED, () -> member.compact(1));
-        assertRefused(EtcdError.COMPACTED, () -> member.compact(-1));
-        assertRefused(EtcdError.FUTURE_REVISION, () -> member.compact(4));
+        assertRejected(EtcdError.COMPACTED, () -> member.compact(2));
+        assertRejected(EtcdError.COMPACTED, () -> member.compact(1));
+        assertRejected(EtcdError.COMPACTED, () -> member.compact(-1));
+        assertRejected(EtcdError.FUTURE_REVISION, () -> member.compact(4));
         assertThat(member.revision()).isEqualTo(3);
     }
 
@@ -159,15 +159,15 @@ final class WriteContractTest extends SingleMemberFixture {
     }
 
     @Test
-    void rule_12_3_a_request_beyond_the_limits_is_refused_in_two_ways() {
+    void rule_12_3_a_request_beyond_the_limits_is_rejected_in_two_ways() {
         Status large = failure(() -> member.put(put("a").setValue(ByteString.copyFrom(new byte[1_572_864]))));
         assertThat(large.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
         assertThat(large.getDescription()).isEqualTo("etcdserver: request is too large");
         PutRequest huge =
                 put("a").setValue(ByteString.copyFrom(new byte[2_097_152])).build();
-        Status refused = failure(() -> member.put(huge.toBuilder()));
-        assertThat(refused.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-        assertThat(refused.getDescription())
+        Status rejected = failure(() -> member.put(huge.toBuilder()));
+        assertThat(rejected.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(rejected.getDescription())
                 .isEqualTo("grpc: received message larger than max (" + huge.getSerializedSize() + " vs. 2097152)");
     }
 

@@ -95,7 +95,7 @@ public final class AttackTarget implements AutoCloseable {
     private void hold(int port, Conversation conversation) {
         try {
             conversation.hold(connect(port));
-        } catch (IOException refused) {
+        } catch (IOException rejected) {
             // The server may refuse an attacker. The well-behaved client shows whether it serves others.
             return;
         } finally {

@@ -57,7 +57,7 @@ enum GrpcAttack implements Attack {
     })),
 
     /** Calls of unknown methods. The errors contain the long names, and the client never reads them. */
-    UNREAD_REFUSALS(target -> target.clients(4, socket -> {
+    UNREAD_REJECTIONS(target -> target.clients(4, socket -> {
         say(socket, new WireBytes().http2());
         String unknown = "/" + "%".repeat(100) + "/x";
         for (int first = 1; !target.isOver(); first += 2_000) {

@@ -79,8 +79,8 @@ final class HonestClient implements AutoCloseable {
         String failure = "";
         try {
             request.make();
-        } catch (IOException | StatusRuntimeException refused) {
-            failure = what + ": " + refused;
+        } catch (IOException | StatusRuntimeException rejected) {
+            failure = what + ": " + rejected;
         }
         long took = System.nanoTime() - begun;
         synchronized (this) {

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Timeout;
 class ConnectionLimitTest {
     private static final String REQUEST = "GET /hello HTTP/1.1\r\nHost: x\r\n\r\n";
 
-    private final AtomicInteger refused = new AtomicInteger();
+    private final AtomicInteger rejected = new AtomicInteger();
     private final ConnectionLimit limit =
-            new ConnectionLimit(2, Integer.MAX_VALUE, ConnectionLimit.WhenFull.REFUSE, refused::incrementAndGet);
+            new ConnectionLimit(2, Integer.MAX_VALUE, ConnectionLimit.WhenFull.REJECT, rejected::incrementAndGet);
 
     private ListenerGroup listen(ListenerProtocols protocols, EventLoops loops) {
         return listen(protocols, loops, limit);
@@ -43,7 +43,7 @@ class ConnectionLimitTest {
                     assertThat(third.readToEnd()).isEmpty();
                 }
             }
-            assertThat(refused).hasValue(2);
+            assertThat(rejected).hasValue(2);
             assertThat(limit.openConnections()).isEqualTo(2);
 
             first.socket().close();
@@ -63,7 +63,7 @@ class ConnectionLimitTest {
     @Test
     void one_address_leaves_some_connections_for_others() throws Exception {
         EventLoops loops = EventLoops.start(1, "limit-test");
-        ConnectionLimit shared = new ConnectionLimit(64, Integer.MAX_VALUE, ConnectionLimit.WhenFull.REFUSE, () -> {});
+        ConnectionLimit shared = new ConnectionLimit(64, Integer.MAX_VALUE, ConnectionLimit.WhenFull.REJECT, () -> {});
         ListenerGroup http = listen(ListenerProtocols.httpOnly(EchoPathHandler::install), loops, shared);
         List<Socket> greedy = new ArrayList<>();
         try {

@@ -106,7 +106,7 @@ final class InboundMessageLimiterTest {
     }
 
     @Test
-    void a_message_that_announces_too_large_a_length_is_refused_immediately() throws Exception {
+    void a_message_that_announces_too_large_a_length_is_rejected_immediately() throws Exception {
         for (long length : new long[] {FakeServer.MAX_MESSAGE_BYTES + 1, 17_000_000, 0xffff_ffffL}) {
             try (RawConnection client = call("/etcdserverpb.KV/Put")) {
                 data(client, 0, prefix(length));
@@ -118,7 +118,7 @@ final class InboundMessageLimiterTest {
     }
 
     @Test
-    void a_message_in_a_stream_with_too_large_a_length_is_refused() throws Exception {
+    void a_message_in_a_stream_with_too_large_a_length_is_rejected() throws Exception {
         try (RawConnection client = call("/etcdserverpb.Watch/Watch")) {
             byte[] create = {0, 0, 0, 0, 2, 0x0a, 0};
             data(client, 0, create);
@@ -196,7 +196,7 @@ final class InboundMessageLimiterTest {
     }
 
     @Test
-    void the_largest_incomplete_message_is_refused_when_the_budget_is_exceeded() throws Exception {
+    void the_largest_incomplete_message_is_rejected_when_the_budget_is_exceeded() throws Exception {
         ManagedChannel wellBehaved = FakeServer.dial(listener.port());
         try (RawConnection large = sendIncomplete(1_900_000);
                 RawConnection middling = sendIncomplete(1_000_000);

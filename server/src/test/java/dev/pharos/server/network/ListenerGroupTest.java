@@ -242,7 +242,7 @@ class ListenerGroupTest {
     }
 
     @Test
-    void a_message_far_over_the_limit_is_refused_as_by_go() {
+    void a_message_far_over_the_limit_is_rejected_as_by_go() {
         int port = listen(loopback());
         PutRequest large = PutRequest.newBuilder()
                 .setValue(ByteString.copyFrom(new byte[30 << 20]))
@@ -253,7 +253,7 @@ class ListenerGroupTest {
     }
 
     @Test
-    void a_malformed_message_is_refused_as_internal() {
+    void a_malformed_message_is_rejected_as_internal() {
         int port = listen(loopback());
         assertThatThrownBy(() -> callRaw(dial(port), "etcdserverpb.KV/Range", new byte[] {(byte) 0xff, 1, 2}))
                 .hasMessageStartingWith("INTERNAL: grpc: error unmarshalling request: ");
@@ -291,31 +291,31 @@ class ListenerGroupTest {
     }
 
     @Test
-    void http2_requests_without_grpc_are_refused_as_by_go() throws Exception {
+    void http2_requests_without_grpc_are_rejected_as_by_go() throws Exception {
         int both = listen(loopback());
         int grpcOnly = listen(loopback(), ListenerProtocols.grpcOnly(services.grpc()));
         for (int port : new int[] {both, grpcOnly}) {
-            assertThat(refused(port, "POST", "application/json"))
+            assertThat(rejected(port, "POST", "application/json"))
                     .containsExactly(
                             "415", "application/grpc", "3", "invalid gRPC request content-type \"application/json\"");
-            assertThat(refused(port, "GET", ""))
+            assertThat(rejected(port, "GET", ""))
                     .containsExactly("415", "application/grpc", "3", "invalid gRPC request content-type \"\"");
-            assertThat(refused(port, "POST", "application/grpcx"))
+            assertThat(rejected(port, "POST", "application/grpcx"))
                     .containsExactly(
                             "415", "application/grpc", "3", "invalid gRPC request content-type \"application/grpcx\"");
-            assertThat(refused(port, "GET", "application/grpc"))
+            assertThat(rejected(port, "GET", "application/grpc"))
                     .containsExactly(
                             "405",
                             "application/grpc",
                             "13",
                             "Received a HEADERS frame with :method \"GET\" which should be POST");
-            assertThat(refused(port, "POST", "application/grpc+proto"))
+            assertThat(rejected(port, "POST", "application/grpc+proto"))
                     .containsExactly("200", "application/grpc", "12", "unknown service no.Such");
         }
     }
 
     /** Status, content type, gRPC code and message of the response to a request whose body is still being sent. */
-    private static List<String> refused(int port, String method, String contentType) throws Exception {
+    private static List<String> rejected(int port, String method, String contentType) throws Exception {
         Http2Headers request = new DefaultHttp2Headers()
                 .method(method)
                 .scheme("http")

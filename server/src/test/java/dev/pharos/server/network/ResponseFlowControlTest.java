@@ -139,7 +139,7 @@ class ResponseFlowControlTest {
 
         // Each call has a timeout of its own, and would succeed if it were read before. The server cancels those that
         // it has begun to send, and refuses those that still wait for memory.
-        unreadCalls.forEach(call -> call.whenRefused(cancelled::release));
+        unreadCalls.forEach(call -> call.whenRejected(cancelled::release));
         cancelled.acquire(unreadCalls.size());
         unreadCalls.forEach(UnreadCall::read);
         for (UnreadCall each : unreadCalls) {
@@ -281,7 +281,7 @@ class ResponseFlowControlTest {
             call.halfClose();
         }
 
-        void whenRefused(Runnable action) {
+        void whenRejected(Runnable action) {
             CompletableFuture<Void> unused = ended.thenAccept(status -> {
                 if (String.valueOf(status.getDescription()).contains("too many requests")) {
                     action.run();

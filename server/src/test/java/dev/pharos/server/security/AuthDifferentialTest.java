@@ -61,7 +61,7 @@ class AuthDifferentialTest {
     }
 
     @Test
-    void an_empty_transaction_needs_no_token_but_refuses_an_invalid_one() {
+    void an_empty_transaction_needs_no_token_but_rejects_an_invalid_one() {
         for (String caller : List.of(AuthRequestGenerator.ANONYMOUS, AuthRequestGenerator.FORGER)) {
             var step = new AuthRequestGenerator.Step(caller, "Txn", "");
             assertThat(pharos.answer(step)).as(caller).isEqualTo(etcd.answer(step));

@@ -283,7 +283,7 @@ class AuthTest {
     }
 
     @Test
-    void a_call_that_is_parked_until_authentication_is_enabled_is_refused() throws Exception {
+    void a_call_that_is_parked_until_authentication_is_enabled_is_rejected() throws Exception {
         start(1);
         root.call("AuthDisable", "");
         RecordingStreamObserver<Message> snapshot = new RecordingStreamObserver<>();

@@ -109,7 +109,7 @@ class FuzzTest {
 
     /** The subject of an advisory of etcd, which read these bodies to their end. Here, they never end. */
     @Test
-    void the_peer_lease_handlers_refuse_an_unbounded_body() throws IOException {
+    void the_peer_lease_handlers_reject_an_unbounded_body() throws IOException {
         try (SecuredServer server = new SecuredServer(folder)) {
             for (String path : List.of("/leases", "/leases/internal")) {
                 for (String length :

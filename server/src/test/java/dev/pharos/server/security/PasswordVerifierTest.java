@@ -49,11 +49,11 @@ class PasswordVerifierTest {
     void guesses_are_throttled_also_against_a_remembered_password_but_others_log_in() {
         assertThat(attempt("friend", "app", "right").join()).isTrue();
 
-        long refused = IntStream.range(0, 500)
+        long rejected = IntStream.range(0, 500)
                 .filter(i -> attempt("guesser", "app", "guess" + i).isCompletedExceptionally())
                 .count();
 
-        assertThat(refused).isGreaterThan(450);
+        assertThat(rejected).isGreaterThan(450);
         assertThat(attempt("guesser", "app", "right")
                         .exceptionally(throttled -> false)
                         .getNow(false))

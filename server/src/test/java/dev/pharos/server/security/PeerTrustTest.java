@@ -47,16 +47,16 @@ class PeerTrustTest {
     }
 
     @Test
-    void a_member_names_the_peer_that_refuses_it() throws Exception {
+    void a_member_names_the_peer_that_rejects_it() throws Exception {
         TestPki pki = new TestPki(folder.resolve("pki"));
         ServerSettings settings = ServerSettings.in(folder);
         String own = "https://127.0.0.1:" + settings.ports().peer();
         try (LocalCluster peer = LocalCluster.start(folder.resolve("peer"), pki.flags("--peer-cert-allowed-cn=other"));
-                TestServerProcess refused = TestServerProcess.launch(settings.withFlags(pki.flags(
+                TestServerProcess rejected = TestServerProcess.launch(settings.withFlags(pki.flags(
                         "--listen-peer-urls=" + own,
                         "--initial-advertise-peer-urls=" + own,
                         "--initial-cluster=one=" + own + ",two=" + peer.peerUrl())))) {
-            awaitWarning(refused, "a peer refuses this member", peer.peerUrl());
+            awaitWarning(rejected, "a peer refuses this member", peer.peerUrl());
         }
     }
 }

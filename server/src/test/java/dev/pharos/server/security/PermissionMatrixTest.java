@@ -175,16 +175,16 @@ class PermissionMatrixTest {
             for (String user : List.of("-", "n", "r", "w", "p", "root")) {
                 boolean isAllowed = user.equals("root") || row[1].contains(user);
                 String expected = isAllowed ? "" : user.equals("-") ? NO_USER : DENIED;
-                assertThat(refusalIn(as(user).outcome(method, row[2])))
+                assertThat(rejectionIn(as(user).outcome(method, row[2])))
                         .as("%s: %s", user, row[2])
                         .isEqualTo(expected);
                 if (Rpc.of(UserClient.METHODS.get(method)).has(Rpc.Trait.MULTIPLEXED)) {
-                    assertThat(refusalIn(as(user).carriedOutcome(method, row[2])))
+                    assertThat(rejectionIn(as(user).carriedOutcome(method, row[2])))
                             .as("%s in the stream: %s", user, row[2])
                             .isEqualTo(expected);
                 }
                 for (String path : pathsOf(method)) {
-                    assertThat(refusalIn(post(path, as(user), UserClient.request(method, row[2]))))
+                    assertThat(rejectionIn(post(path, as(user), UserClient.request(method, row[2]))))
                             .as("%s at %s: %s", user, path, row[2])
                             .isEqualTo(expected);
                 }
@@ -198,7 +198,7 @@ class PermissionMatrixTest {
     }
 
     /** An allowed request may still fail, for example because it names a member that doesn't exist. */
-    private static String refusalIn(String outcome) {
+    private static String rejectionIn(String outcome) {
         return Stream.of(DENIED, NO_USER, "invalid auth token", "auth store is old", "eadline")
                 .filter(outcome::contains)
                 .findFirst()
@@ -229,7 +229,7 @@ class PermissionMatrixTest {
     }
 
     @Test
-    void a_refusal_names_the_missing_grant_and_only_own_roles() throws Exception {
+    void a_rejection_names_the_missing_grant_and_only_own_roles() throws Exception {
         String request = "key: 'orders/' range_end: 'orders0'";
         String explanation = "user \"p\" may not read [orders/, orders0); its role \"p\" grants readwrite [app/, app0)";
 

@@ -126,7 +126,7 @@ class QueueClaimsTest {
     }
 
     @Test
-    void a_claim_that_is_cancelled_or_refused_leaves_its_item_to_the_next_one() {
+    void a_claim_that_is_cancelled_or_rejected_leaves_its_item_to_the_next_one() {
         put("q/i/a", "q/x/lease-1");
 
         assertThat(idsOf(client.call("Claim", "name: 'q' lease: 1 token: 'late' count: 1")))

@@ -228,12 +228,12 @@ class TenantIsolationTest {
             // The server may still be deleting the keys of the user's last flood.
             Await.until("the log stays as it is after " + what, () -> {
                 long index = raftIndex();
-                isRefusedAtOnce(method, token, request);
+                isRejectedAtOnce(method, token, request);
                 return raftIndex() == index;
             });
         }
         // Such a call holds nothing.
-        if (isRefusedAtOnce(method, token, request)) {
+        if (isRejectedAtOnce(method, token, request)) {
             return;
         }
         try (CallFlood flood = new CallFlood(proxy.port(), source, token)) {
@@ -248,7 +248,7 @@ class TenantIsolationTest {
         }
     }
 
-    private static boolean isRefusedAtOnce(String method, String token, Message request) {
+    private static boolean isRejectedAtOnce(String method, String token, Message request) {
         try (CallFlood probe = new CallFlood(server.setting().ports().client(), source, token)) {
             probe.open(method, request, PROBE_CALLS, 1);
             raftIndex();

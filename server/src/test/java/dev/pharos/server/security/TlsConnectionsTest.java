@@ -122,7 +122,7 @@ class TlsConnectionsTest {
             if (socket.getInputStream().read() < 0) {
                 socket.close();
             }
-        } catch (SocketException refused) {
+        } catch (SocketException rejected) {
             socket.close();
         }
     }

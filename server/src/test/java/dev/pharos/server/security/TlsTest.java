@@ -286,7 +286,7 @@ class TlsTest {
     }
 
     @Test
-    void a_renegotiation_is_refused() throws Exception {
+    void a_renegotiation_is_rejected() throws Exception {
         start("--tls-max-version=TLS1.2");
         try (SSLSocket socket = connect(pki.client(pki.issue("app")).context(), Port.HTTP)) {
             socket.startHandshake();
@@ -390,7 +390,7 @@ class TlsTest {
     }
 
     @Test
-    void a_member_refuses_to_call_a_peer_with_a_wrong_certificate() throws Exception {
+    void a_member_rejects_to_call_a_peer_with_a_wrong_certificate() throws Exception {
         start();
         TestPki own = new TestPki(folder.resolve("own"));
         own.write("member", pki.issue("member"));

@@ -27,18 +27,18 @@ final class Await {
     static <T> T until(String what, Supplier<T> call, Predicate<T> isIt) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            StatusRuntimeException refused = null;
+            StatusRuntimeException rejected = null;
             T last = null;
             try {
                 last = call.get();
                 if (isIt.test(last)) {
                     return last;
                 }
-            } catch (StatusRuntimeException refusal) {
-                refused = refusal;
+            } catch (StatusRuntimeException rejection) {
+                rejected = rejection;
             }
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("not in time: " + what + "; at last " + last, refused);
+                throw new AssertionError("not in time: " + what + "; at last " + last, rejected);
             }
             LockSupport.parkNanos(POLL_NANOS);
         }

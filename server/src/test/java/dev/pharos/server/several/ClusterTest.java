@@ -1,6 +1,6 @@
 package dev.pharos.server.several;
 
-import static dev.pharos.server.several.RejectedCalls.assertRefused;
+import static dev.pharos.server.several.RejectedCalls.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -179,9 +179,9 @@ class ClusterTest {
         ClusterProcessMember next = cluster.follower();
         ClusterProcessMember last = cluster.runningBut(leader).get(1);
 
-        assertRefused(EtcdError.NOT_LEADER, () -> move(next, next.id()));
-        assertRefused(EtcdError.NOT_LEADER, () -> move(next, leader.id()));
-        assertRefused(EtcdError.BAD_LEADER_TRANSFEREE, () -> move(leader, 77));
+        assertRejected(EtcdError.NOT_LEADER, () -> move(next, next.id()));
+        assertRejected(EtcdError.NOT_LEADER, () -> move(next, leader.id()));
+        assertRejected(EtcdError.BAD_LEADER_TRANSFEREE, () -> move(leader, 77));
         move(leader, leader.id());
         assertThat(cluster.leader()).isEqualTo(leader);
         move(leader, next.id());

@@ -174,8 +174,8 @@ class FailoverTest {
                 later(leader).range(ClusterProcessMember.one("paused").build());
         assertThat(other.get("paused")).isEqualTo("after");
         leader.resume();
-        assertThat(valueUnlessRefused(read)).isIn("after", "refused");
-        assertThat(valueUnlessRefused(through)).isIn("before", "after", "refused");
+        assertThat(valueUnlessRejected(read)).isIn("after", "refused");
+        assertThat(valueUnlessRejected(through)).isIn("before", "after", "refused");
         assertThat(Await.answer("the one that was paused reads", () -> leader.get("paused")))
                 .isEqualTo("after");
         assertThat(written).isPositive();
@@ -185,11 +185,11 @@ class FailoverTest {
         return KVGrpc.newFutureStub(member.connection().channel()).withDeadlineAfter(30, TimeUnit.SECONDS);
     }
 
-    private static String valueUnlessRefused(ListenableFuture<RangeResponse> read) throws Exception {
+    private static String valueUnlessRejected(ListenableFuture<RangeResponse> read) throws Exception {
         try {
             return ClusterProcessMember.value(read.get());
-        } catch (ExecutionException refused) {
-            assertThat(refused).hasCauseInstanceOf(StatusRuntimeException.class);
+        } catch (ExecutionException rejected) {
+            assertThat(rejected).hasCauseInstanceOf(StatusRuntimeException.class);
             return "refused";
         }
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("etcd")
 class ForeignMemberTest {
-    private static final String REFUSED = "request sent was ignored by remote peer due to cluster ID mismatch";
+    private static final String REJECTED = "request sent was ignored by remote peer due to cluster ID mismatch";
 
     private ProcessCluster cluster;
     private ClusterProcessMember ours;
@@ -38,10 +38,11 @@ class ForeignMemberTest {
         cluster.close();
     }
 
-    private void assertRefused(Program program) {
+    private void assertRejected(Program program) {
         ClusterProcessMember stranger = cluster.make(program);
         stranger.launch(stranger.name() + "=" + stranger.peerUrl() + ",other=" + ours.peerUrl(), "new");
-        Await.until("it is refused", () -> stranger.process().tail().stream().anyMatch(line -> line.contains(REFUSED)));
+        Await.until(
+                "it is refused", () -> stranger.process().tail().stream().anyMatch(line -> line.contains(REJECTED)));
         assertThat(stranger.process().isAlive())
                 .as(stranger.process()::describe)
                 .isTrue();
@@ -54,12 +55,12 @@ class ForeignMemberTest {
 
     @Test
     void one_of_ours_is() {
-        assertRefused(Program.PHAROS);
+        assertRejected(Program.PHAROS);
     }
 
     @Test
     void an_etcd_is() {
         EtcdProcess.requireInstalled();
-        assertRefused(Program.ETCD);
+        assertRejected(Program.ETCD);
     }
 }

@@ -1,7 +1,7 @@
 package dev.pharos.server.several;
 
-import static dev.pharos.server.several.RejectedCalls.assertRefused;
-import static dev.pharos.server.several.RejectedCalls.awaitRefusal;
+import static dev.pharos.server.several.RejectedCalls.assertRejected;
+import static dev.pharos.server.several.RejectedCalls.awaitRejection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.blackbox.MemoryFolder;
@@ -94,7 +94,7 @@ class MembershipTest {
                 .isSortedAccordingTo((one, other) -> Long.compareUnsigned(one.getID(), other.getID()));
         assertThat(listed(cluster.leader(), id).getName()).isEmpty();
         assertThat(listed(cluster.leader(), id).getClientURLsList()).isEmpty();
-        assertRefused(EtcdError.PEER_URL_EXISTS, () -> ProcessCluster.add(old, added.peerUrl(), Kind.VOTER));
+        assertRejected(EtcdError.PEER_URL_EXISTS, () -> ProcessCluster.add(old, added.peerUrl(), Kind.VOTER));
 
         cluster.start(added);
         assertThat(added.id()).isEqualTo(id);
@@ -109,9 +109,9 @@ class MembershipTest {
         int unused = added.process().awaitEnd();
         assertThat(added.process().tail()).anyMatch(line -> line.contains(REMOVED));
         cluster.forget(added);
-        assertRefused(EtcdError.MEMBER_NOT_FOUND, () -> remove(old, id));
-        assertRefused(EtcdError.MEMBER_NOT_FOUND, () -> promote(old, id));
-        assertRefused(
+        assertRejected(EtcdError.MEMBER_NOT_FOUND, () -> remove(old, id));
+        assertRejected(EtcdError.MEMBER_NOT_FOUND, () -> promote(old, id));
+        assertRejected(
                 EtcdError.MEMBER_NOT_FOUND,
                 () -> old.connection().cluster().memberUpdate(moving(id, "http://127.0.0.1:1")));
     }
@@ -123,10 +123,11 @@ class MembershipTest {
         ClusterProcessMember learner = cluster.make(Program.PHAROS);
         long id = cluster.announce(follower, learner, Kind.LEARNER).getMember().getID();
         // The leader may count the cluster as healthy a moment later than the follower.
-        awaitRefusal(EtcdError.TOO_MANY_LEARNERS, () -> ProcessCluster.add(leader, "http://127.0.0.1:1", Kind.LEARNER));
-        assertRefused(EtcdError.MEMBER_NOT_LEARNER, () -> promote(leader, follower.id()));
-        awaitRefusal(EtcdError.LEARNER_NOT_READY, () -> promote(leader, id));
-        awaitRefusal(EtcdError.LEARNER_NOT_READY, () -> promote(follower, id));
+        awaitRejection(
+                EtcdError.TOO_MANY_LEARNERS, () -> ProcessCluster.add(leader, "http://127.0.0.1:1", Kind.LEARNER));
+        assertRejected(EtcdError.MEMBER_NOT_LEARNER, () -> promote(leader, follower.id()));
+        awaitRejection(EtcdError.LEARNER_NOT_READY, () -> promote(leader, id));
+        awaitRejection(EtcdError.LEARNER_NOT_READY, () -> promote(follower, id));
 
         var unused = leader.put("learnt", "value");
         cluster.start(learner);
@@ -138,7 +139,7 @@ class MembershipTest {
                 () -> learner.members(),
                 () -> learner.hash(0),
                 () -> learner.connection().lease().leaseGrant(LeaseGrantRequest.getDefaultInstance()))) {
-            assertRefused(EtcdError.NOT_SUPPORTED_FOR_LEARNER, call::run);
+            assertRejected(EtcdError.NOT_SUPPORTED_FOR_LEARNER, call::run);
         }
         try (WatchRecorder watch = WatchRecorder.open(learner.connection())) {
             watch.send(WatchRequest.newBuilder()
@@ -146,7 +147,7 @@ class MembershipTest {
                     .build());
             assertThat(watch.end().getDescription()).isEqualTo(EtcdError.NOT_SUPPORTED_FOR_LEARNER.message());
         }
-        assertRefused(
+        assertRejected(
                 EtcdError.BAD_LEADER_TRANSFEREE,
                 () -> leader.connection()
                         .maintenance()
@@ -175,10 +176,10 @@ class MembershipTest {
         long five = cluster.announce(first, cluster.make(Program.PHAROS), Kind.VOTER)
                 .getMember()
                 .getID();
-        assertRefused(
+        assertRejected(
                 EtcdError.NOT_ENOUGH_STARTED_MEMBERS,
                 () -> ProcessCluster.add(first, "http://127.0.0.1:1", Kind.VOTER));
-        assertRefused(EtcdError.NOT_ENOUGH_STARTED_MEMBERS, () -> remove(first, third.id()));
+        assertRejected(EtcdError.NOT_ENOUGH_STARTED_MEMBERS, () -> remove(first, third.id()));
         remove(first, five);
         remove(first, four);
 
@@ -194,12 +195,14 @@ class MembershipTest {
                                 .getMember()
                                 .getID());
                 return false;
-            } catch (StatusRuntimeException refusal) {
-                return EtcdError.UNHEALTHY.message().equals(refusal.getStatus().getDescription());
+            } catch (StatusRuntimeException rejection) {
+                return EtcdError.UNHEALTHY
+                        .message()
+                        .equals(rejection.getStatus().getDescription());
             }
         });
-        assertRefused(EtcdError.UNHEALTHY, () -> ProcessCluster.add(first, "http://127.0.0.1:1", Kind.VOTER));
-        assertRefused(EtcdError.UNHEALTHY, () -> remove(first, secondId));
+        assertRejected(EtcdError.UNHEALTHY, () -> ProcessCluster.add(first, "http://127.0.0.1:1", Kind.VOTER));
+        assertRejected(EtcdError.UNHEALTHY, () -> remove(first, secondId));
 
         remove(first, thirdId);
         cluster.forget(third);
@@ -212,10 +215,10 @@ class MembershipTest {
         ClusterProcessMember other = cluster.runningBut(moving).get(0);
         long id = moving.id();
         var before = listed(other, id);
-        assertRefused(
+        assertRejected(
                 EtcdError.PEER_URL_EXISTS,
                 () -> other.connection().cluster().memberUpdate(moving(id, other.peerUrl())));
-        assertRefused(
+        assertRejected(
                 EtcdError.BAD_MEMBER_URLS, () -> other.connection().cluster().memberUpdate(moving(id, "nowhere")));
 
         int exit = moving.process().terminate();

@@ -1,6 +1,6 @@
 package dev.pharos.server.several;
 
-import static dev.pharos.server.several.RejectedCalls.assertRefused;
+import static dev.pharos.server.several.RejectedCalls.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.blackbox.MemoryFolder;
@@ -91,7 +91,8 @@ class MixedDowngradeTest {
             assertThat(downgrade(other, DowngradeAction.ENABLE, "3.5.0")).isEqualTo("3.6");
             awaitVersion("3.5.0", DOWN);
             for (ClusterProcessMember asked : cluster.members()) {
-                assertRefused(EtcdError.DOWNGRADE_IN_PROGRESS, () -> downgrade(asked, DowngradeAction.VALIDATE, "3.4"));
+                assertRejected(
+                        EtcdError.DOWNGRADE_IN_PROGRESS, () -> downgrade(asked, DowngradeAction.VALIDATE, "3.4"));
                 assertThat(PeerPage.isDowngradeEnabled(asked.peerUrl())).isEqualTo("true");
             }
             assertThat(downgrade(leader, DowngradeAction.CANCEL, "")).isNotEmpty();

@@ -139,11 +139,11 @@ final class ProcessCluster implements AutoCloseable {
                         .cluster()
                         .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
                 return true;
-            } catch (StatusRuntimeException refusal) {
-                if (refusal.getStatus().getCode() == Code.NOT_FOUND) {
+            } catch (StatusRuntimeException rejection) {
+                if (rejection.getStatus().getCode() == Code.NOT_FOUND) {
                     return true;
                 }
-                throw refusal;
+                throw rejection;
             }
         });
     }

@@ -65,10 +65,10 @@ final class PutBurst {
             try {
                 revision = Math.max(revision, sent.answer().get().getHeader().getRevision());
                 return;
-            } catch (ExecutionException refused) {
-                boolean unknown = Status.fromThrowable(refused.getCause()).getCode() == Status.Code.UNAVAILABLE;
+            } catch (ExecutionException rejected) {
+                boolean unknown = Status.fromThrowable(rejected.getCause()).getCode() == Status.Code.UNAVAILABLE;
                 if (!unknown || attempt == ATTEMPTS) {
-                    throw new AssertionError(refused);
+                    throw new AssertionError(rejected);
                 }
                 sent = send(sent.put());
             } catch (InterruptedException interruption) {

@@ -12,20 +12,20 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 final class RejectedCalls {
     private RejectedCalls() {}
 
-    static void assertRefused(EtcdError error, ThrowingCallable call) {
+    static void assertRejected(EtcdError error, ThrowingCallable call) {
         Status status = catchThrowableOfType(StatusRuntimeException.class, call).getStatus();
         assertThat(status.getDescription()).isEqualTo(error.message());
         assertThat(status.getCode()).isEqualTo(error.toStatus().getCode());
     }
 
     /** Repeats a call until it is rejected with this error. The call must not succeed meanwhile. */
-    static void awaitRefusal(EtcdError error, Runnable call) {
+    static void awaitRejection(EtcdError error, Runnable call) {
         Await.until("refused with " + error, () -> {
             try {
                 call.run();
                 throw new AssertionError("not refused");
-            } catch (StatusRuntimeException refusal) {
-                return error.message().equals(refusal.getStatus().getDescription());
+            } catch (StatusRuntimeException rejection) {
+                return error.message().equals(rejection.getStatus().getDescription());
             }
         });
     }

@@ -119,7 +119,7 @@ class SwapBinaryTest {
     }
 
     @Test
-    void a_database_that_is_older_than_the_log_is_refused() throws IOException {
+    void a_database_that_is_older_than_the_log_is_rejected() throws IOException {
         ClusterProcessMember member = cluster.make(Program.ETCD, "--snapshot-count=20");
         fillAndKill(member);
         Path database = member.dataDir().resolve("member/snap/db");
@@ -141,7 +141,7 @@ class SwapBinaryTest {
         ClusterProcessMember first = members.get(0);
         assertThatThrownBy(() -> takeOver(first)).hasMessageContaining("etcd still runs");
         if (EtcdProcess.version().startsWith("3.7.")) {
-            downgradeAfterRefusal(first);
+            downgradeAfterRejection(first);
         }
         try (Writer writer = new Writer(cluster)) {
             for (ClusterProcessMember member : members) {
@@ -162,7 +162,7 @@ class SwapBinaryTest {
                 DataDir.at(member.dataDir(), Optional.empty()), BackendOptions.defaults(), MembershipRules.defaults());
     }
 
-    private void downgradeAfterRefusal(ClusterProcessMember member) {
+    private void downgradeAfterRejection(ClusterProcessMember member) {
         Await.until(
                 "the cluster speaks 3.7",
                 () -> PeerPage.version(member.peerUrl()).equals("3.7.0"));

@@ -39,11 +39,11 @@ class UnequalMembersTest {
         try (ProcessCluster cluster = two(large -> large, small -> small.withJvm("-Xmx100m"))) {
             ClusterProcessMember large = cluster.members().get(0);
             ClusterProcessMember small = cluster.members().get(1);
-            String refused = "";
-            for (int first = 0; refused.isEmpty(); first += 100) {
-                refused = putKeys(large, first);
+            String rejected = "";
+            for (int first = 0; rejected.isEmpty(); first += 100) {
+                rejected = putKeys(large, first);
             }
-            assertThat(refused).isEqualTo(FULL);
+            assertThat(rejected).isEqualTo(FULL);
             assertThat(small.says("no memory for more keys")).isTrue();
             assertThat(large.says("no memory for more keys")).isFalse();
             cluster.assertEqual();
@@ -59,8 +59,8 @@ class UnequalMembersTest {
         try {
             var unused = member.connection().kv().txn(some.build());
             return "";
-        } catch (StatusRuntimeException refused) {
-            return String.valueOf(refused.getStatus().getDescription());
+        } catch (StatusRuntimeException rejected) {
+            return String.valueOf(rejected.getStatus().getDescription());
         }
     }
 

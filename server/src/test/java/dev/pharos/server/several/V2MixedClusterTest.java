@@ -137,7 +137,7 @@ class V2MixedClusterTest {
     }
 
     @Test
-    void writes_are_refused_while_a_member_of_etcd_36_is_in_the_cluster() {
+    void writes_are_rejected_while_a_member_of_etcd_36_is_in_the_cluster() {
         Prerequisites.appliesOnlyIf(EtcdProcess.isAtLeast36(), "etcd before 3.6 applies v2 writes.");
         ClusterProcessMember etcd = cluster.make(Program.ETCD, FLAGS);
         cluster.foundForPharos(List.of(etcd));

@@ -1,6 +1,6 @@
 package dev.pharos.agent.compat.consul;
 
-import static dev.pharos.agent.compat.RefusedException.require;
+import static dev.pharos.agent.compat.HttpStatusException.require;
 import static dev.pharos.runtime.text.JsonBuilder.object;
 
 import com.google.common.collect.HashMultiset;
@@ -10,8 +10,8 @@ import com.google.common.hash.Hashing;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.pharos.agent.compat.GuardedView;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.JsonFields;
-import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.agent.compat.consul.LocalServices.Entry;
 import dev.pharos.discovery.health.probe.Health;
 import dev.pharos.formats.registry.DiscoveryKeys;
@@ -88,7 +88,7 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
                         || entry.owner().equals(call.user().name()))
                 .min(Comparator.comparing(Entry::key));
         if (own.isEmpty() && writable.size() > 1) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     409,
                     "the users " + writable.stream().map(Entry::owner).toList()
                             + " each have this ID on this agent; send the request as one of them");
@@ -101,8 +101,8 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
         return choose(call, local.withId(serviceId)).orElseThrow(() -> unknownService(serviceId));
     }
 
-    private static RefusedException unknownService(String id) {
-        return new RefusedException(404, "No service registered with ID \"" + id + "\" on this agent");
+    private static HttpStatusException unknownService(String id) {
+        return new HttpStatusException(404, "No service registered with ID \"" + id + "\" on this agent");
     }
 
     private CompletableFuture<?> register(ConsulRequest call) {
@@ -116,7 +116,7 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
                 .filter(check -> !check.isEmpty())
                 .toList();
         Stream.of("Token", "Locality").forEach(fields::value);
-        fields.refuseOthers();
+        fields.rejectOthers();
         List<CheckDefinition> checks = new ArrayList<>();
         for (JsonFields check : given) {
             String id = "service:" + service.id() + (given.size() > 1 ? ":" + (checks.size() + 1) : "");
@@ -156,7 +156,7 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
         Entry entry = choose(call, candidates)
                 .filter(found ->
                         !Objects.requireNonNull(found.checks().get(id)).ttl().isZero())
-                .orElseThrow(() -> new RefusedException(500, "CheckID \"" + id + "\" does not have associated TTL"));
+                .orElseThrow(() -> new HttpStatusException(500, "CheckID \"" + id + "\" does not have associated TTL"));
         return local.report(entry.key(), id, health, output);
     }
 
@@ -198,7 +198,7 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
 
     private Reply service(ConsulRequest call) {
         if (call.request().parameter("hash").isPresent()) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     501, "waiting for a hash isn't supported; wait for an index of /v1/health/service/NAME");
         }
         JsonObject service = services(call)

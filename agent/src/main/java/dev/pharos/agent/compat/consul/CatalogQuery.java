@@ -10,7 +10,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import dev.pharos.agent.compat.AnswerWriter;
 import dev.pharos.agent.compat.GuardedView;
-import dev.pharos.agent.compat.RefusedException;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.consul.ConsulInstance.Node;
 import dev.pharos.agent.compat.consul.IndexedCatalog.Entry;
 import dev.pharos.formats.registry.DiscoveryKeys;
@@ -89,7 +89,7 @@ final class CatalogQuery {
      * @param keys of the site that is asked for, in this cluster
      */
     CatalogQuery(Kind kind, ConsulRequest call, DiscoveryKeys keys, Node ownNode) {
-        RefusedException.require(
+        HttpStatusException.require(
                 !kind.route.endsWith("/") || !call.argument().isEmpty(),
                 kind.isOfOneService()
                         ? "Missing service name"

@@ -1,12 +1,12 @@
 package dev.pharos.agent.compat.consul;
 
-import static dev.pharos.agent.compat.RefusedException.require;
+import static dev.pharos.agent.compat.HttpStatusException.require;
 
 import com.google.common.net.HostAndPort;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.JsonFields;
-import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.discovery.health.HealthCheck;
 import dev.pharos.discovery.health.probe.GrpcProbe;
 import dev.pharos.discovery.health.probe.HttpProbe;
@@ -81,13 +81,13 @@ record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Ta
     /** Reads a check of a request. The id and the name count if it has none of its own. */
     static CheckDefinition parse(JsonFields fields, String id, String name, boolean isOfNode) {
         if (COMMANDS.stream().anyMatch(fields::has)) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     501,
                     "Scripts are disabled: a request can't make the agent run a command; put a check with a"
                             + " command into a file of --services-dir");
         }
         if (OTHER_TYPES.stream().anyMatch(fields::has)) {
-            throw new RefusedException(501, "this kind of check isn't supported; use one of " + TYPES);
+            throw new HttpStatusException(501, "this kind of check isn't supported; use one of " + TYPES);
         }
         List<String> types = TYPES.stream().filter(fields::has).toList();
         require(types.size() == 1, "Invalid check: it needs exactly one of " + TYPES);
@@ -120,7 +120,7 @@ record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Ta
         // These have none on other types than their own.
         Stream.of("Method", "Header", "Body", "TLSSkipVerify", "DisableRedirects", "GRPCUseTLS")
                 .forEach(fields::value);
-        fields.refuseOthers();
+        fields.rejectOthers();
         return check;
     }
 
@@ -155,7 +155,7 @@ record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Ta
         } catch (IllegalArgumentException malformed) {
             // The message below also fits this case.
         }
-        throw new RefusedException(
+        throw new HttpStatusException(
                 400, "Request decode failed: " + name + " must be a duration such as 10s, not \"" + text + "\"");
     }
 
@@ -185,7 +185,7 @@ record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Ta
                         "http", policy.allows(address) ? probe : new WithoutContent(probe.withoutBodyInResults()));
             });
         } catch (IllegalArgumentException invalid) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     400, "Invalid check: its URL, method or headers can't be used: " + invalid.getMessage());
         }
     }

@@ -7,7 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.GuardedView;
-import dev.pharos.agent.compat.RefusedException;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.User;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.Client;
@@ -117,8 +117,8 @@ public final class ConsulApi implements HttpService.Handler {
                 server.userOf(token),
                 (user, failure) -> {
                     if (failure == null
-                            || (CompletionCause.of(failure) instanceof RefusedException refused
-                                    && refused.status() == 401)) {
+                            || (CompletionCause.of(failure) instanceof HttpStatusException rejected
+                                    && rejected.status() == 401)) {
                         local.review(token, Optional.ofNullable(user));
                     }
                 },
@@ -138,17 +138,17 @@ public final class ConsulApi implements HttpService.Handler {
                         local.thread());
     }
 
-    static RefusedException abandoned() {
-        return new RefusedException(499, "the client is gone");
+    static HttpStatusException abandoned() {
+        return new HttpStatusException(499, "the client is gone");
     }
 
-    static RefusedException unknownSite(String site) {
-        return new RefusedException(
+    static HttpStatusException unknownSite(String site) {
+        return new HttpStatusException(
                 500, "No path to datacenter " + site + "; this agent needs --site, and its cluster a link from there");
     }
 
     /** @param part the first one of the path after {@code /v1/} */
-    static RefusedException unsupported(String part) {
+    static HttpStatusException unsupported(String part) {
         String instead = switch (part) {
             case "session" ->
                 "Sessions and locks aren't supported; use a lock of the etcd API, such as etcdctl lock, or"
@@ -173,7 +173,7 @@ public final class ConsulApi implements HttpService.Handler {
                 "This part of Consul's API isn't supported; for the cluster use pharos cluster and pharos"
                         + " doctor, and for metrics the agent's --http-addr";
         };
-        return new RefusedException(501, instead + " (docs/use/consul.md)");
+        return new HttpStatusException(501, instead + " (docs/use/consul.md)");
     }
 
     @Override
@@ -203,15 +203,15 @@ public final class ConsulApi implements HttpService.Handler {
 
     private static void requireMethod(Request request, List<String> methods) {
         if (!methods.contains(request.method())) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     405, "method " + request.method() + " not allowed; use " + String.join(" or ", methods));
         }
     }
 
-    private static RefusedException unknownPath(String path) {
+    private static HttpStatusException unknownPath(String path) {
         Matcher other = OTHER_PATHS.matcher(path);
         if (!other.matches()) {
-            return new RefusedException(
+            return new HttpStatusException(
                     404,
                     "this is Consul's API, which has paths such as /v1/health/service/NAME and /v1/kv/KEY;"
                             + " Pharos' console is at a member's /ui/");
@@ -221,8 +221,8 @@ public final class ConsulApi implements HttpService.Handler {
 
     /** Consul's clients know no 401. */
     private static User asForbidden(Throwable failure) {
-        throw CompletionCause.of(failure) instanceof RefusedException refused && refused.status() == 401
-                ? new RefusedException(403, String.valueOf(refused.getMessage()))
+        throw CompletionCause.of(failure) instanceof HttpStatusException rejected && rejected.status() == 401
+                ? new HttpStatusException(403, String.valueOf(rejected.getMessage()))
                 : new CompletionException(CompletionCause.of(failure));
     }
 

@@ -3,8 +3,8 @@ package dev.pharos.agent.compat.consul;
 import static dev.pharos.runtime.text.JsonBuilder.object;
 
 import com.google.gson.JsonObject;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.JsonFields;
-import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.discovery.health.probe.Health;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.runtime.text.JsonBuilder;
@@ -48,7 +48,7 @@ record ConsulCheck(String id, String name, String notes, String type, Health hea
         return Stream.of(Health.values())
                 .filter(health -> statusOf(health).equals(status))
                 .findFirst()
-                .orElseThrow(() -> new RefusedException(
+                .orElseThrow(() -> new HttpStatusException(
                         400, "Invalid check status: '" + status + "'; use passing, warning or critical"));
     }
 

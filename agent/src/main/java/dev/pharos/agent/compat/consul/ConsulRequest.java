@@ -1,6 +1,6 @@
 package dev.pharos.agent.compat.consul;
 
-import static dev.pharos.agent.compat.RefusedException.require;
+import static dev.pharos.agent.compat.HttpStatusException.require;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -9,8 +9,8 @@ import com.google.gson.JsonObject;
 import dev.pharos.agent.compat.AnswerCache;
 import dev.pharos.agent.compat.AnswerWriter;
 import dev.pharos.agent.compat.GuardedView;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.JsonFields;
-import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.agent.compat.User;
 import dev.pharos.runtime.http.HttpService.Reply;
 import dev.pharos.runtime.http.HttpService.Request;
@@ -56,7 +56,7 @@ record ConsulRequest(Request request, User user, String argument) {
 
     static void requireDefault(String name, String value) {
         if (!value.isEmpty() && !value.equals("default")) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     501,
                     "there are no namespaces, partitions and peers, but " + name
                             + " names one; use users with grants, or sites");
@@ -83,7 +83,7 @@ record ConsulRequest(Request request, User user, String argument) {
         try {
             return has(name) ? Long.parseUnsignedLong(text(name)) : 0;
         } catch (NumberFormatException malformed) {
-            throw new RefusedException(400, "Invalid " + name + ": it must be a whole number, and not negative");
+            throw new HttpStatusException(400, "Invalid " + name + ": it must be a whole number, and not negative");
         }
     }
 
@@ -94,7 +94,7 @@ record ConsulRequest(Request request, User user, String argument) {
         try {
             time = text("wait").isEmpty() ? DEFAULT_WAIT : GoDuration.parse(text("wait"));
         } catch (IllegalArgumentException malformed) {
-            throw new RefusedException(400, "Invalid wait time: it needs a unit, as in 55s");
+            throw new HttpStatusException(400, "Invalid wait time: it needs a unit, as in 55s");
         }
         long nanos = (time.isNegative() || time.isZero() ? DEFAULT_WAIT : Collections.min(List.of(time, MAX_WAIT)))
                 .toNanos();

@@ -1,6 +1,6 @@
 package dev.pharos.agent.compat.consul;
 
-import static dev.pharos.agent.compat.RefusedException.require;
+import static dev.pharos.agent.compat.HttpStatusException.require;
 import static dev.pharos.runtime.text.JsonBuilder.object;
 
 import com.google.gson.JsonObject;

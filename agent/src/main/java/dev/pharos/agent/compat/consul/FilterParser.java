@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import dev.pharos.agent.compat.RefusedException;
+import dev.pharos.agent.compat.HttpStatusException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -50,7 +50,7 @@ final class FilterParser {
     }
 
     private static void require(boolean holds, String problem) {
-        RefusedException.require(holds, "Invalid filter: " + problem);
+        HttpStatusException.require(holds, "Invalid filter: " + problem);
     }
 
     private boolean take(String expected) {
@@ -122,7 +122,7 @@ final class FilterParser {
         try {
             return word.startsWith("\"") ? JsonParser.parseString(word).getAsString() : word.replace("`", "");
         } catch (JsonParseException malformed) {
-            throw new RefusedException(400, "Invalid filter: " + word + " has an unknown escape");
+            throw new HttpStatusException(400, "Invalid filter: " + word + " has an unknown escape");
         }
     }
 
@@ -135,7 +135,7 @@ final class FilterParser {
             JsonElement parent = kind.isJsonArray() ? kind.getAsJsonArray().get(0) : kind;
             kind = parent instanceof JsonObject object ? object.get(object.has("*") ? "*" : name) : null;
             if (kind == null) {
-                throw new RefusedException(
+                throw new HttpStatusException(
                         400, "Invalid filter: Selector \"" + String.join(".", path) + "\" is not valid");
             }
         }

@@ -1,13 +1,13 @@
 package dev.pharos.agent.compat.consul;
 
-import static dev.pharos.agent.compat.RefusedException.require;
+import static dev.pharos.agent.compat.HttpStatusException.require;
 import static dev.pharos.runtime.text.JsonBuilder.object;
 
 import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
 import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.GuardedView;
-import dev.pharos.agent.compat.RefusedException;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.consul.FollowedKeys.Listing;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Compare;
@@ -74,7 +74,7 @@ final class KeyEndpoints {
                 call.request().method().equals("GET"),
                 "this site has only a copy; change the key in its home, the site " + site);
         if (links.stream().noneMatch(link -> link.isUsable() && call.argument().startsWith(link.prefix()))) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     503, "no link brings these keys from the site " + site + "; see pharos sites list");
         }
         return new SiteKeys(site).copyPrefix();

@@ -1,6 +1,6 @@
 package dev.pharos.agent.compat.consul;
 
-import static dev.pharos.agent.compat.RefusedException.require;
+import static dev.pharos.agent.compat.HttpStatusException.require;
 import static dev.pharos.agent.compat.consul.PublishedInstances.UNCHANGED;
 import static dev.pharos.runtime.text.JsonBuilder.object;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
@@ -13,13 +13,13 @@ import com.google.common.collect.Table;
 import com.google.common.hash.Hashing;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.JsonFields;
-import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.agent.compat.User;
 import dev.pharos.agent.compat.consul.ConsulInstance.Node;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.agent.registration.FailingInstances;
-import dev.pharos.agent.registration.ServiceDefinitionFolder;
+import dev.pharos.agent.registration.ServiceDefinitionDirectory;
 import dev.pharos.client.Client;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.health.FlapDampingOptions;
@@ -265,7 +265,7 @@ public final class LocalServices implements AutoCloseable {
     }
 
     /** Returns the state of each registration. Thread-safe. */
-    public List<ServiceDefinitionFolder.Status> statuses() {
+    public List<ServiceDefinitionDirectory.Status> statuses() {
         return published.statuses();
     }
 
@@ -340,7 +340,7 @@ public final class LocalServices implements AutoCloseable {
     private CompletableFuture<?> commit(Entry next) {
         for (CheckDefinition check : next.checks().values()) {
             check.probe().flatMap(target -> rejectionReason(next, target)).ifPresent(reason -> {
-                throw new RefusedException(403, "Permission denied: " + reason);
+                throw new HttpStatusException(403, "Permission denied: " + reason);
             });
         }
         requireRoom(next);
@@ -352,8 +352,8 @@ public final class LocalServices implements AutoCloseable {
         return apply(next);
     }
 
-    private static RefusedException unsaved(IOException failure) {
-        return new RefusedException(500, "can't save the change in the agent's --data-dir: " + failure);
+    private static HttpStatusException unsaved(IOException failure) {
+        return new HttpStatusException(500, "can't save the change in the agent's --data-dir: " + failure);
     }
 
     private Optional<String> rejectionReason(Entry entry, CheckDefinition.Target target) {
@@ -383,7 +383,7 @@ public final class LocalServices implements AutoCloseable {
         int maxLength = next.service == null ? MAX_NODE_STORED_LENGTH : MAX_STORED_LENGTH;
         int length = next.bare().length();
         if (length > maxLength) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     413, "the registration has " + length + " bytes with its checks, and the limit is " + maxLength);
         }
         if (next.service != null && !published.has(next.service)) {
@@ -412,7 +412,7 @@ public final class LocalServices implements AutoCloseable {
 
     private static void requireShare(String what, long ofService, long ofAll, long limit) {
         if (ofService > limit / 2 || ofAll > limit) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     429,
                     (ofAll > limit ? "this agent is full: it" : "this service has used its share: the agent")
                             + " accepts " + limit + " " + what
@@ -576,7 +576,7 @@ public final class LocalServices implements AutoCloseable {
         }
         try {
             Files.deleteIfExists(fileOf(key));
-            DurableFiles.syncFolder(place.folder());
+            DurableFiles.syncDirectory(place.folder());
         } catch (IOException failure) {
             throw unsaved(failure);
         }

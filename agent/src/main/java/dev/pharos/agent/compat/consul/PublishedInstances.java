@@ -2,10 +2,10 @@ package dev.pharos.agent.compat.consul;
 
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
-import dev.pharos.agent.compat.RefusedException;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.consul.LocalServices.ServiceKey;
 import dev.pharos.agent.registration.FailingInstances;
-import dev.pharos.agent.registration.ServiceDefinitionFolder;
+import dev.pharos.agent.registration.ServiceDefinitionDirectory;
 import dev.pharos.client.Client;
 import dev.pharos.client.Credentials;
 import dev.pharos.discovery.DiscoveryClient;
@@ -125,11 +125,11 @@ final class PublishedInstances {
     }
 
     /** Thread-safe. */
-    List<ServiceDefinitionFolder.Status> statuses() {
+    List<ServiceDefinitionDirectory.Status> statuses() {
         return registrations.entrySet().stream()
-                .map(each -> ServiceDefinitionFolder.Status.of(
+                .map(each -> ServiceDefinitionDirectory.Status.of(
                         each.getKey().id(), each.getValue().registration(), ""))
-                .sorted(Comparator.comparing(ServiceDefinitionFolder.Status::label))
+                .sorted(Comparator.comparing(ServiceDefinitionDirectory.Status::label))
                 .toList();
     }
 
@@ -160,7 +160,7 @@ final class PublishedInstances {
             counts.merge(key.name(), 1, Integer::sum);
             if (before != null) {
                 // The new registration takes the key over, so the old one ends without a drain.
-                whenDone(written(registration), (done, refused) -> closeLater(key, before), thread);
+                whenDone(written(registration), (done, rejected) -> closeLater(key, before), thread);
             }
         } else if (!instance.equals(registration.instance())) {
             registration.update(current -> instance);
@@ -177,8 +177,8 @@ final class PublishedInstances {
                 .registered()
                 .orTimeout(WRITE_SECONDS, TimeUnit.SECONDS)
                 .handle((revision, late) -> {
-                    if (late != null && registration.state() == RegistrationState.REFUSED) {
-                        throw new RefusedException(
+                    if (late != null && registration.state() == RegistrationState.REJECTED) {
+                        throw new HttpStatusException(
                                 500, "the agent has saved it and keeps trying, but " + registration.problem());
                     }
                     return revision;
@@ -194,7 +194,7 @@ final class PublishedInstances {
         registration.setStatus(InstanceStatus.DRAINING);
         Future<?> unused =
                 draining.put(key, thread.schedule(() -> close(key, published), DRAIN_SECONDS, TimeUnit.SECONDS));
-        return written(registration).exceptionally(refused -> null);
+        return written(registration).exceptionally(rejected -> null);
     }
 
     private void close(ServiceKey key, Published published) {

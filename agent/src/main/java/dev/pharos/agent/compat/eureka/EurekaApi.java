@@ -1,6 +1,6 @@
 package dev.pharos.agent.compat.eureka;
 
-import static dev.pharos.agent.compat.RefusedException.require;
+import static dev.pharos.agent.compat.HttpStatusException.require;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -9,11 +9,11 @@ import dev.pharos.agent.compat.AnswerCache;
 import dev.pharos.agent.compat.AnswerWriter;
 import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.GuardedView;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.JsonFields;
-import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.agent.compat.User;
-import dev.pharos.agent.compat.eureka.Applications.Entry;
-import dev.pharos.agent.compat.eureka.Applications.State;
+import dev.pharos.agent.compat.eureka.EurekaApplications.Entry;
+import dev.pharos.agent.compat.eureka.EurekaApplications.State;
 import dev.pharos.agent.compat.eureka.EurekaInstance.EurekaStatus;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.InstanceStatus;
@@ -45,7 +45,7 @@ public final class EurekaApi implements HttpService.Handler {
 
     private final CompatibilityServer server;
     private final DiscoveryKeys keys;
-    private final Applications applications;
+    private final EurekaApplications applications;
 
     /**
      * The clients whose last fetch the delta still reaches back to. Counts alone would miss a replaced instance. Many
@@ -53,7 +53,7 @@ public final class EurekaApi implements HttpService.Handler {
      */
     private final Cache<Object, Boolean> recentClients = Caffeine.newBuilder()
             .maximumSize(MAX_CLIENTS)
-            .expireAfterWrite(Applications.DELTA_TIME.minusSeconds(10))
+            .expireAfterWrite(EurekaApplications.DELTA_TIME.minusSeconds(10))
             .executor(Runnable::run)
             .build();
 
@@ -61,7 +61,7 @@ public final class EurekaApi implements HttpService.Handler {
     public EurekaApi(CompatibilityServer server) {
         this.server = server;
         this.keys = server.registry().keys();
-        this.applications = new Applications(server);
+        this.applications = new EurekaApplications(server);
     }
 
     @Override
@@ -80,8 +80,8 @@ public final class EurekaApi implements HttpService.Handler {
                         : change(request, user, path));
     }
 
-    private static RefusedException unknownPath() {
-        return new RefusedException(
+    private static HttpStatusException unknownPath() {
+        return new HttpStatusException(
                 404,
                 "this is Eureka's API, which has paths such as /eureka/apps; Pharos' console is at a member's /ui/");
     }
@@ -118,8 +118,8 @@ public final class EurekaApi implements HttpService.Handler {
             }
             case "instances/1" -> render = () -> instance(all.get(), name, format);
             case "apps/1", "apps/2" -> {
-                Applications.Application application =
-                        state.byName().getOrDefault(GuardedView.fold(name), Applications.Application.NONE);
+                EurekaApplications.Application application =
+                        state.byName().getOrDefault(GuardedView.fold(name), EurekaApplications.Application.NONE);
                 if (application.instances().stream().noneMatch(isReadable)) {
                     user.requireRead(keys.servicePrefix(GuardedView.fold(name)));
                     return CompletableFuture.completedFuture(Reply.empty(404));
@@ -149,7 +149,7 @@ public final class EurekaApi implements HttpService.Handler {
 
     private CompletableFuture<Reply> change(Request request, User user, List<String> path) {
         if (path.get(0).equals("peerreplication") || path.get(0).equals("asg")) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     501,
                     "an agent is no peer of Eureka servers, and knows no scaling groups; docs/use/eureka.md"
                             + " says how to move");
@@ -169,7 +169,7 @@ public final class EurekaApi implements HttpService.Handler {
         String action = request.method() + (path.size() > 2 ? " ID" : "") + (path.size() > 3 ? "/" + path.get(3) : "");
         if (!Set.of("PUT ID", "DELETE ID", "PUT ID/status", "DELETE ID/status", "PUT ID/metadata")
                 .contains(action)) {
-            throw new RefusedException(405, "method " + request.method() + " not allowed for this path");
+            throw new HttpStatusException(405, "method " + request.method() + " not allowed for this path");
         }
         InstanceWriter writer = new InstanceWriter(user, keys, service, path.get(2));
         return switch (action) {
@@ -188,11 +188,11 @@ public final class EurekaApi implements HttpService.Handler {
         String service = GuardedView.fold(instance.app());
         if (!user.isGuest()
                 && !instance.limitedTo(applications.allowedAddresses(service)).equals(instance)) {
-            throw new RefusedException(
+            throw new HttpStatusException(
                     403,
                     "Permission denied: a vipAddress must be the application's name, unless an operator"
                             + " runs pharos services settings "
-                            + service + " " + Applications.ADDRESSES + "=NAME,NAME");
+                            + service + " " + EurekaApplications.ADDRESSES + "=NAME,NAME");
         }
     }
 

@@ -1,13 +1,13 @@
 package dev.pharos.agent.compat.eureka;
 
-import static dev.pharos.agent.compat.RefusedException.require;
+import static dev.pharos.agent.compat.HttpStatusException.require;
 import static dev.pharos.runtime.text.JsonBuilder.object;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.pharos.agent.compat.GuardedView;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.JsonFields;
-import dev.pharos.agent.compat.RefusedException;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.ServiceInstance;
@@ -225,7 +225,8 @@ record EurekaInstance(JsonObject json) {
     ServiceInstance toRegistry(Instant registeredAt) {
         String origin = object("eureka", json).build().toString();
         if (origin.getBytes(StandardCharsets.UTF_8).length > MAX_STORED_BYTES) {
-            throw new RefusedException(413, "an instance may have " + MAX_STORED_BYTES + " bytes, with its metadata");
+            throw new HttpStatusException(
+                    413, "an instance may have " + MAX_STORED_BYTES + " bytes, with its metadata");
         }
         Map<String, String> metadata = metadata();
         metadata.remove(InstanceAttributes.SITE);

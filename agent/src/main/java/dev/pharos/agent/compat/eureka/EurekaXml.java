@@ -5,8 +5,8 @@ import static dev.pharos.runtime.text.JsonBuilder.object;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.JsonFields;
-import dev.pharos.agent.compat.RefusedException;
 import java.io.StringReader;
 import java.util.MissingResourceException;
 import java.util.regex.Pattern;
@@ -35,12 +35,12 @@ final class EurekaXml {
             return new JsonFields(object(reader.getLocalName(), read(reader, 1)).build());
         } catch (XMLStreamException | MissingResourceException malformed) {
             // The JDK's parser lacks some of its own messages about DTDs.
-            throw new RefusedException(400, "the body is no XML, or has a DTD: " + malformed.getMessage());
+            throw new HttpStatusException(400, "the body is no XML, or has a DTD: " + malformed.getMessage());
         }
     }
 
     private static JsonElement read(XMLStreamReader reader, int depth) throws XMLStreamException {
-        RefusedException.require(depth < JsonFields.MAX_DEPTH, "the XML is nested too deeply");
+        HttpStatusException.require(depth < JsonFields.MAX_DEPTH, "the XML is nested too deeply");
         JsonObject object = new JsonObject();
         for (int i = 0; i < reader.getAttributeCount(); i++) {
             object.addProperty("@" + reader.getAttributeLocalName(i), reader.getAttributeValue(i));

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.pharos.agent.compat.RefusedException;
+import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.User;
 import dev.pharos.agent.compat.eureka.EurekaInstance.EurekaStatus;
 import dev.pharos.client.kv.AsyncKv;
@@ -93,7 +93,7 @@ final class InstanceWriter {
     /** Repeats a change whose write has lost against another one, which it reports with an empty result. */
     private CompletableFuture<Boolean> retrying(int attempts, Supplier<CompletableFuture<Optional<Boolean>>> change) {
         if (attempts == 0) {
-            throw new RefusedException(503, "others keep changing " + service + "/" + id + "; try again");
+            throw new HttpStatusException(503, "others keep changing " + service + "/" + id + "; try again");
         }
         return change.get()
                 .thenCompose(result ->
@@ -132,7 +132,7 @@ final class InstanceWriter {
                 () -> read().thenCompose(pair -> {
                     Optional<Stored> before = decode(pair);
                     if (pair.isPresent() && before.isEmpty()) {
-                        throw new RefusedException(
+                        throw new HttpStatusException(
                                 409, service + "/" + id + " was registered in another way; use another instanceId");
                     }
                     EurekaInstance next = given.registeredOver(before.map(Stored::instance));

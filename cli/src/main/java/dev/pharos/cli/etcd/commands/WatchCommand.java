@@ -130,9 +130,9 @@ public final class WatchCommand {
     }
 
     private static String cancelReason(WatchNotification notification) {
-        Optional<WatchResponse> refusal = notification.response().filter(WatchCommand::isRejection);
-        if (refusal.isPresent() && !refusal.get().getCancelReason().isEmpty()) {
-            return ByteText.ofUnicode(refusal.get().getCancelReason());
+        Optional<WatchResponse> rejection = notification.response().filter(WatchCommand::isRejection);
+        if (rejection.isPresent() && !rejection.get().getCancelReason().isEmpty()) {
+            return ByteText.ofUnicode(rejection.get().getCancelReason());
         }
         Optional<CallFailedException> failure = notification.failure();
         if (failure.isPresent()) {

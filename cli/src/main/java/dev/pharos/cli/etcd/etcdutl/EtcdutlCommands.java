@@ -209,7 +209,7 @@ public final class EtcdutlCommands {
         StorageMigration.run(
                 ToolContext.path(arguments.string(DATA_DIR)),
                 arguments.string(TARGET),
-                arguments.isTrue(FORCE) ? Force.IF_REFUSED : Force.NEVER,
+                arguments.isTrue(FORCE) ? Force.IF_REJECTED : Force.NEVER,
                 context.log(),
                 context.progress());
     }

@@ -114,7 +114,7 @@ final class TreeMigration {
                 follow(watches, signals);
             } catch (V2CallException failure) {
                 boolean isCleared = failure.errorCode() == V2CallException.HISTORY_CLEARED;
-                if (signals == null || (failure.kind() == V2CallException.Kind.REFUSED && !isCleared)) {
+                if (signals == null || (failure.kind() == V2CallException.Kind.REJECTED && !isCleared)) {
                     throw failure;
                 }
                 note("changes may have been missed, so all keys are compared again: " + describe(failure));

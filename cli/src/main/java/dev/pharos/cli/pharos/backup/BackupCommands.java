@@ -11,8 +11,8 @@ import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.recovery.archive.BackupArchive;
 import dev.pharos.recovery.archive.BackupArchive.DamagedPieceException;
-import dev.pharos.recovery.archive.Piece;
-import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.archive.BackupFile;
+import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.recovery.backup.BackupReader;
 import dev.pharos.recovery.backup.ContinuousBackup;
 import dev.pharos.recovery.backup.ContinuousBackup.Schedule;
@@ -88,7 +88,7 @@ public final class BackupCommands {
     }
 
     /** Reads the state of a moment from a backup, and shows the progress and warnings. */
-    public static StoreImage read(RunningCommand command, String place, Moment moment, WorkFolder work)
+    public static StoreImage read(RunningCommand command, String place, Moment moment, WorkDirectory work)
             throws IOException, InterruptedException {
         return BackupReader.read(source(command, place), moment, work, command.progress(), command::printDiagnostic);
     }
@@ -135,7 +135,8 @@ public final class BackupCommands {
                 age(command, "retention"));
         String place = required(command, "to");
         try (ServicesContext cluster = ServicesContext.connect(command);
-                WorkFolder work = WorkFolder.create(command.processContext().environment());
+                WorkDirectory work =
+                        WorkDirectory.create(command.processContext().environment());
                 BackupArchive archive = source(command, place).openArchive(work);
                 ContinuousBackup backup =
                         new ContinuousBackup(cluster.access(), archive, work, schedule, text -> log(cluster, text))) {
@@ -159,17 +160,17 @@ public final class BackupCommands {
         ServicesContext.positional(command, 0, 0);
         AlignedColumns table = AlignedColumns.withHead("FROM", "TO", "FIRST REVISION", "LAST REVISION", "SNAPSHOTS");
         JsonArray rows = new JsonArray();
-        try (WorkFolder work = WorkFolder.create(command.processContext().environment());
+        try (WorkDirectory work = WorkDirectory.create(command.processContext().environment());
                 BackupArchive archive = source(command, place).openArchive(work)) {
             List<Span> spans = spans(archive);
             try {
-                Optional<Piece> unused = archive.latest();
+                Optional<BackupFile> unused = archive.latest();
             } catch (DamagedPieceException damage) {
                 command.printDiagnostic("warning: the file " + damage.getMessage());
             }
             for (Span span : spans) {
-                Piece first = span.first();
-                Piece last = span.last();
+                BackupFile first = span.first();
+                BackupFile last = span.last();
                 JsonObject row = new JsonObject();
                 row.addProperty("from", first.time().toString());
                 row.addProperty("to", last.time().toString());
@@ -186,13 +187,13 @@ public final class BackupCommands {
     }
 
     /** Moments that can be restored, without a gap. */
-    private record Span(Piece first, Piece last, int snapshots) {}
+    private record Span(BackupFile first, BackupFile last, int snapshots) {}
 
     /** Goes by the names of the files. */
     private static List<Span> spans(BackupArchive archive) throws IOException {
         List<Span> spans = new ArrayList<>();
-        List<Piece> changes = List.of();
-        for (Piece snapshot : archive.snapshots()) {
+        List<BackupFile> changes = List.of();
+        for (BackupFile snapshot : archive.snapshots()) {
             Span before = spans.isEmpty() ? null : spans.get(spans.size() - 1);
             if (before == null || !before.first().series().equals(snapshot.series())) {
                 changes = archive.changes(snapshot.series(), 0);

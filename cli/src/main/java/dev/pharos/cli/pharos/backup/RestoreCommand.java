@@ -10,7 +10,7 @@ import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.kvstore.cluster.InitialCluster;
 import dev.pharos.kvstore.datadir.DataDir;
-import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.recovery.backup.Moment;
 import dev.pharos.recovery.backup.NewCluster;
 import dev.pharos.recovery.backup.StoreImage;
@@ -64,7 +64,7 @@ public final class RestoreCommand implements Command {
         }
         dirs.values().forEach(dir -> requireUnused(DataDir.at(dir, walDir)));
         Moment moment = BackupCommands.moment(command);
-        try (WorkFolder work = WorkFolder.create(command.processContext().environment())) {
+        try (WorkDirectory work = WorkDirectory.create(command.processContext().environment())) {
             StoreImage image = BackupCommands.read(command, BackupCommands.required(command, "from"), moment, work);
             NewCluster cluster = NewCluster.of(image, BackupCommands.leaseWait(command), work, command.progress());
             for (Map.Entry<String, Path> dir : dirs.entrySet()) {

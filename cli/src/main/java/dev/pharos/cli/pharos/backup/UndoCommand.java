@@ -18,7 +18,7 @@ import dev.pharos.kvstore.backup.UndoPlan;
 import dev.pharos.kvstore.backup.UndoPlan.Action;
 import dev.pharos.kvstore.backup.UndoPlan.Step;
 import dev.pharos.kvstore.model.EncodedKeyValue;
-import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.recovery.backup.Moment;
 import dev.pharos.recovery.backup.StoreImage;
 import dev.pharos.recovery.undo.KeyHistory;
@@ -253,7 +253,7 @@ public final class UndoCommand {
                 return new State(pairs, revision);
             }
         }
-        try (WorkFolder work = WorkFolder.create(command.processContext().environment())) {
+        try (WorkDirectory work = WorkDirectory.create(command.processContext().environment())) {
             String place = backup.orElseThrow(UndoCommand::compacted);
             BackupCommands.source(command, place)
                     .clusterId(work)

@@ -14,7 +14,7 @@ import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.mvcc.CurrentRow;
-import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.recovery.backup.Moment;
 import dev.pharos.recovery.backup.NewCluster;
 import dev.pharos.recovery.backup.StoreImage;
@@ -50,7 +50,8 @@ final class VerifyCommand implements Command {
         ServicesContext.positional(command, 0, 0);
         Moment moment = BackupCommands.moment(command);
         try (ServicesContext cluster = ServicesContext.connect(command);
-                WorkFolder work = WorkFolder.create(command.processContext().environment())) {
+                WorkDirectory work =
+                        WorkDirectory.create(command.processContext().environment())) {
             StoreImage image = BackupCommands.read(command, BackupCommands.required(command, "from"), moment, work);
             ProgressLine progress = command.progress();
             KeysHash restored = restore(image, work, progress);
@@ -72,7 +73,7 @@ final class VerifyCommand implements Command {
         }
     }
 
-    private static KeysHash restore(StoreImage image, WorkFolder work, ProgressLine progress) throws IOException {
+    private static KeysHash restore(StoreImage image, WorkDirectory work, ProgressLine progress) throws IOException {
         DataDir dir = DataDir.at(work.newPath(), Optional.empty());
         // Without a wait, the keys of all leases are kept.
         NewCluster.of(image, Duration.ZERO, work, progress)

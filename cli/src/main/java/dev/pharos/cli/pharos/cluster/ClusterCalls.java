@@ -43,11 +43,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The calls of one command to the members of a {@link ClusterFolder}, as the user root. Not thread-safe. */
+/** The calls of one command to the members of a {@link ClusterDirectory}, as the user root. Not thread-safe. */
 final class ClusterCalls implements AutoCloseable {
     static final long POLL_MILLIS = 100;
 
-    private final ClusterFolder folder;
+    private final ClusterDirectory folder;
     private final Duration wait;
     private final Duration timeout;
     private final Map<List<String>, Client> clients = new HashMap<>();
@@ -56,7 +56,7 @@ final class ClusterCalls implements AutoCloseable {
      * @param wait how long to repeat a call that may succeed later
      * @param timeout of one attempt
      */
-    ClusterCalls(ClusterFolder folder, Duration wait, Duration timeout) {
+    ClusterCalls(ClusterDirectory folder, Duration wait, Duration timeout) {
         this.folder = folder;
         this.wait = wait;
         this.timeout = timeout;

@@ -8,7 +8,7 @@ import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.backup.BackupCommands;
 import dev.pharos.kvstore.datadir.DataDir;
-import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
@@ -197,7 +197,7 @@ public final class ClusterCommand implements Command {
         if (!port.matches("[1-9][0-9]{0,4}") || Integer.parseInt(port) >= 65_535) {
             throw ExitException.badArguments("--port must be from 1 to 65534, not " + port);
         }
-        ClusterFolder folder = new ClusterFolder(RawProcessArguments.path(setting(command, "dir")));
+        ClusterDirectory folder = new ClusterDirectory(RawProcessArguments.path(setting(command, "dir")));
         try (ClusterOperations cluster = new ClusterOperations(command, folder, Integer.parseInt(port))) {
             if (!Set.of("start", "join", "restore").contains(syntax.path())
                     && folder.members().isEmpty()) {
@@ -233,7 +233,7 @@ public final class ClusterCommand implements Command {
         DataDir dir = DataDir.at(
                 RawProcessArguments.path(command.arguments().string("data-dir")),
                 command.arguments().optionalString("wal-dir").map(RawProcessArguments::path));
-        try (WorkFolder work = WorkFolder.create(command.processContext().environment())) {
+        try (WorkDirectory work = WorkDirectory.create(command.processContext().environment())) {
             ClusterOperations.newRecovery(
                             command,
                             work,
@@ -247,7 +247,8 @@ public final class ClusterCommand implements Command {
     }
 
     /** Runs the action while no other command changes the cluster. */
-    private void change(RunningCommand command, ClusterFolder folder, ClusterOperations cluster, List<String> arguments)
+    private void change(
+            RunningCommand command, ClusterDirectory folder, ClusterOperations cluster, List<String> arguments)
             throws IOException, InterruptedException {
         Path file = Files.createDirectories(folder.root()).resolve("lock");
         try (FileChannel lock = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

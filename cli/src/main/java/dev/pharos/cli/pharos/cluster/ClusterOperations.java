@@ -10,7 +10,7 @@ import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.kvstore.offline.StoppedMember;
-import dev.pharos.recovery.archive.WorkFolder;
+import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.recovery.backup.NewCluster;
 import dev.pharos.recovery.backup.QuorumRecovery;
 import dev.pharos.recovery.backup.StoreImage;
@@ -41,12 +41,12 @@ final class ClusterOperations implements AutoCloseable {
 
     private final RunningCommand command;
     private final ParsedArguments arguments;
-    private final ClusterFolder folder;
+    private final ClusterDirectory folder;
     private final int firstPort;
     private final ClusterCalls calls;
     private final MemberProcesses processes;
 
-    ClusterOperations(RunningCommand command, ClusterFolder folder, int firstPort) {
+    ClusterOperations(RunningCommand command, ClusterDirectory folder, int firstPort) {
         this.command = command;
         this.arguments = command.arguments();
         this.folder = folder;
@@ -93,11 +93,11 @@ final class ClusterOperations implements AutoCloseable {
             folder.saveFlags(flags);
             createMembers(count);
         } else if (asksForSecurity && !folder.isSecure()) {
-            throw refusal("was created without --secure; choose another folder with --dir");
+            throw rejection("was created without --secure; choose another folder with --dir");
         } else if (hasCount && count != size) {
-            throw refusal("has " + size + " members; use add or remove");
+            throw rejection("has " + size + " members; use add or remove");
         } else if (!flags.isEmpty()) {
-            throw refusal(
+            throw rejection(
                     "has its flags already; change them in " + folder.root().resolve("flags") + ", one on each line");
         }
         List<LocalMember> members = named(names);
@@ -114,7 +114,7 @@ final class ClusterOperations implements AutoCloseable {
         }
     }
 
-    private IllegalStateException refusal(String reason) {
+    private IllegalStateException rejection(String reason) {
         return new IllegalStateException("the cluster in " + folder.root() + " " + reason);
     }
 
@@ -177,7 +177,7 @@ final class ClusterOperations implements AutoCloseable {
                     && calls.members(contact.get()).stream()
                             .noneMatch(other ->
                                     other.getPeerURLsList().contains(known.get().peerUrl()))) {
-                throw refusal("has a member " + name
+                throw rejection("has a member " + name
                         + " that belongs to another cluster; choose another name, or another --dir");
             }
             processes.start(named(List.of(name)));
@@ -185,7 +185,7 @@ final class ClusterOperations implements AutoCloseable {
                 promote(contact.isPresent() ? contact.get() : calls.findContact(name), name);
             }
         } else if (folder.members().size() >= MAX_MEMBERS) {
-            throw refusal("has " + MAX_MEMBERS + " members, which is the most");
+            throw rejection("has " + MAX_MEMBERS + " members, which is the most");
         } else {
             LocalMember member = folder.newMember(name, firstPort);
             joinAsLearner(contact.isPresent() ? contact.get() : calls.findContact(""), member, isLearner);
@@ -243,7 +243,7 @@ final class ClusterOperations implements AutoCloseable {
 
     private void promote(String contact, String name) throws IOException, InterruptedException {
         Member member = ClusterCalls.find(calls.members(contact), name, folder.find(name))
-                .orElseThrow(() -> refusal("has no member " + name));
+                .orElseThrow(() -> rejection("has no member " + name));
         if (member.getIsLearner()) {
             calls.promote(contact, name, member.getID());
         }
@@ -255,14 +255,14 @@ final class ClusterOperations implements AutoCloseable {
         List<Member> members = calls.members(contact);
         Optional<Member> member = ClusterCalls.find(members, name, folder.find(name));
         if (member.isPresent() && members.size() == 1) {
-            throw refusal("has no other member than " + name + "; to end it, use stop");
+            throw rejection("has no other member than " + name + "; to end it, use stop");
         } else if (member.isPresent()) {
             calls.remove(contact, name, member.get().getID());
             say(name + " (id " + Long.toHexString(member.get().getID()) + ") is no member any more");
         } else if (folder.find(name).isPresent() || folder.wasRemoved(name)) {
             say(name + " was removed before");
         } else {
-            throw refusal("has no member " + name);
+            throw rejection("has no member " + name);
         }
     }
 
@@ -301,7 +301,7 @@ final class ClusterOperations implements AutoCloseable {
             if (other.getIsLearner()
                     && !other.getPeerURLsList().contains(member.peerUrl())
                     && folder.flags().stream().noneMatch(flag -> flag.contains("max-learners"))) {
-                throw refusal("has room for one learner, which the new member needs; promote or remove "
+                throw rejection("has room for one learner, which the new member needs; promote or remove "
                         + other.getName() + " first");
             }
         }
@@ -314,10 +314,10 @@ final class ClusterOperations implements AutoCloseable {
         int size = folder.members().size();
         int count = words.size() > 1 ? count(words.get(1)) : DEFAULT_MEMBERS;
         if (size > 0 && words.size() > 1 && count != size) {
-            throw refusal("has " + size + " members; for another number, choose another folder with --dir");
+            throw rejection("has " + size + " members; for another number, choose another folder with --dir");
         }
         folder.members().forEach(member -> requireDead(member, "stop all members first (pharos cluster stop)"));
-        try (WorkFolder work = WorkFolder.create(command.processContext().environment())) {
+        try (WorkDirectory work = WorkDirectory.create(command.processContext().environment())) {
             StoreImage image = BackupCommands.read(
                     command, ByteText.ofUnicode(words.get(0)), BackupCommands.moment(command), work);
             NewCluster cluster = NewCluster.of(image, BackupCommands.leaseWait(command), work, command.progress());
@@ -333,9 +333,9 @@ final class ClusterOperations implements AutoCloseable {
         List<LocalMember> running =
                 folder.members().stream().filter(LocalMember::isRunning).toList();
         if (calls.hasQuorum()) {
-            throw refusal("has a leader, and so its majority; for a dead member, use replace");
+            throw rejection("has a leader, and so its majority; for a dead member, use replace");
         }
-        try (WorkFolder work = WorkFolder.create(command.processContext().environment())) {
+        try (WorkDirectory work = WorkDirectory.create(command.processContext().environment())) {
             QuorumRecovery recovery = newRecovery(command, work, this::say);
             // The files of a member without a leader don't change, so they can be read while it runs.
             StoppedMember survivor = recovery.compare(dataDirs(names));
@@ -376,7 +376,7 @@ final class ClusterOperations implements AutoCloseable {
         }
     }
 
-    static QuorumRecovery newRecovery(RunningCommand command, WorkFolder work, Consumer<String> out) {
+    static QuorumRecovery newRecovery(RunningCommand command, WorkDirectory work, Consumer<String> out) {
         QuorumRecovery.Options options = new QuorumRecovery.Options(
                 command.arguments().optionalString("from").map(place -> BackupCommands.source(command, place)),
                 BackupCommands.leaseWait(command));
@@ -396,7 +396,7 @@ final class ClusterOperations implements AutoCloseable {
         }
         print(status);
         if (!status.knowsLeader()) {
-            throw refusal("cannot serve: " + running + " of its " + members.size() + " members are running"
+            throw rejection("cannot serve: " + running + " of its " + members.size() + " members are running"
                     + (hasQuorum
                             ? ", but none of them knows a leader. Read their logs."
                             : ". Use pharos cluster start.")

@@ -96,7 +96,7 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
     }
 
     private String url(int port) {
-        return (isSecure ? "https://" : "http://") + ClusterFolder.HOST + ":" + port;
+        return (isSecure ? "https://" : "http://") + ClusterDirectory.HOST + ":" + port;
     }
 
     Path data() {

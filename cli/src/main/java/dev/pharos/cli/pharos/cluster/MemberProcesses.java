@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /** Starts and ends the processes of members, and says what it does. Each method can be repeated. Not thread-safe. */
 record MemberProcesses(
-        ClusterFolder folder,
+        ClusterDirectory folder,
         ClusterCalls calls,
         Map<String, String> environment,
         Duration timeout,

@@ -195,9 +195,9 @@ final class Canary implements AutoCloseable {
         for (Map.Entry<String, ConfigReport> each : reports.entrySet()) {
             ConfigReport report = each.getValue();
             if (report.state().trial().equals(token)
-                    && !report.state().refusal().isEmpty()) {
+                    && !report.state().rejection().isEmpty()) {
                 throw new FailedException(chosen.get(each.getKey()) + " has refused it: "
-                        + report.state().refusal());
+                        + report.state().rejection());
             }
             if (!report.illness().isEmpty()) {
                 throw new FailedException(chosen.get(each.getKey()) + " has become unhealthy: " + report.illness());

@@ -13,8 +13,8 @@ import dev.pharos.cli.frame.Confirmation;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.services.ServicesContext;
-import dev.pharos.formats.internal.config.ConfigFolder;
 import dev.pharos.formats.internal.config.ConfigFormat;
+import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.ConfigMarker;
 import dev.pharos.formats.internal.config.ConfigState;
 import dev.pharos.formats.internal.config.ConfigVersion;
@@ -58,7 +58,7 @@ public final class ConfigCommands {
 
     /** The flags of all commands. */
     public static final List<Flag> FLAGS = Stream.concat(
-                    Stream.of(Flag.string("folder", ConfigFolder.DEFAULT.prefix(), "key prefix of the configuration")),
+                    Stream.of(Flag.string("folder", ConfigKeys.DEFAULT.prefix(), "key prefix of the configuration")),
                     ServicesContext.CONNECTION_FLAGS.stream())
             .toList();
 
@@ -145,7 +145,7 @@ public final class ConfigCommands {
         this.cluster = cluster;
         this.store = new ConfigStore(
                 cluster,
-                new ConfigFolder(ServicesContext.optionalString(command, "folder")
+                new ConfigKeys(ServicesContext.optionalString(command, "folder")
                         .orElseThrow(() -> ExitException.badArguments("--folder must not be empty"))));
     }
 
@@ -456,7 +456,7 @@ public final class ConfigCommands {
      *
      * @param isAll whether all other files count, or only those in YAML, JSON and properties
      */
-    private record LocalFiles(Path directory, ConfigFolder folder, boolean isAll) {
+    private record LocalFiles(Path directory, ConfigKeys folder, boolean isAll) {
         private static final int MAX_DEPTH = 50;
 
         /** Returns whether a key is one that the directory can have. */

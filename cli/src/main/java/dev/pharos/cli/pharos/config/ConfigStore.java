@@ -8,7 +8,7 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.formats.internal.config.ConfigEntry;
-import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.ConfigMarker;
 import dev.pharos.formats.internal.config.ConfigReport;
 import dev.pharos.formats.internal.config.ConfigState;
@@ -32,10 +32,10 @@ final class ConfigStore {
     private static final int MAX_ATTEMPTS = 10;
 
     final ServicesContext cluster;
-    final ConfigFolder folder;
+    final ConfigKeys folder;
     private final Kv kv;
 
-    ConfigStore(ServicesContext cluster, ConfigFolder folder) {
+    ConfigStore(ServicesContext cluster, ConfigKeys folder) {
         this.cluster = cluster;
         this.folder = folder;
         this.kv = cluster.client().kv().withTimeout(cluster.timeout());

@@ -1,6 +1,6 @@
 package dev.pharos.cli.pharos.config;
 
-import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.ConfigState;
 import dev.pharos.formats.internal.config.ConfigVersion;
 import dev.pharos.runtime.process.ExitException;
@@ -29,7 +29,7 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
         Optional<ConfigVersion> push =
                 candidates.stream().filter(version -> version.origin().isPush()).findFirst();
         if (push.isEmpty()) {
-            throw refusal("the history has no push"
+            throw rejection("the history has no push"
                     + application.map(name -> " for " + name).orElse("")
                     + ". For keys that were written directly, see pharos undo");
         }
@@ -39,7 +39,7 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
                     ? "version " + candidates.get(0).number() + " ("
                             + candidates.get(0).origin().message() + ")"
                     : "a direct write to " + String.join(", ", direct);
-            throw refusal("the newest change is not a push, but " + newest + ". Choose a version from pharos config"
+            throw rejection("the newest change is not a push, but " + newest + ". Choose a version from pharos config"
                     + " history. To revert the last push, run: "
                     + command(Long.toString(push.get().number())));
         }
@@ -50,10 +50,10 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
 
     /** The application also reads the shared files, so a newer change of those may be the one that hurts it. */
     private void requireNoNewerSharedChange(String name, long push) {
-        Rollback shared = new Rollback(store, state, Optional.of(ConfigFolder.SHARED_APPLICATION));
+        Rollback shared = new Rollback(store, state, Optional.of(ConfigKeys.SHARED_APPLICATION));
         List<String> direct = shared.selected(state.unrecorded());
         if (!direct.isEmpty()) {
-            throw refusal("the newest change is a direct write to " + String.join(", ", direct)
+            throw rejection("the newest change is a direct write to " + String.join(", ", direct)
                     + ", which all applications read. See pharos undo for that, or revert the last push with: "
                     + command(Long.toString(push)));
         }
@@ -61,7 +61,7 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
                 state.versions().tailMap(push, false).descendingMap().values()) {
             List<String> files = shared.selected(state.changesOf(newer));
             if (!files.isEmpty()) {
-                throw refusal("version " + newer.number() + " is newer than the last push for " + name
+                throw rejection("version " + newer.number() + " is newer than the last push for " + name
                         + ", and changed " + String.join(", ", files) + ", which all applications read. Run either "
                         + shared.command(Long.toString(newer.number())) + " or " + command(Long.toString(push)));
             }
@@ -73,19 +73,20 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
         SortedMap<String, Bytes> after = store.filesOf(state, number);
         String goBack = "To go back to that version instead, run: " + command("--to " + number);
         if (!state.versions().containsKey(number - 1)) {
-            throw refusal("version " + number + " is the oldest, so there is no earlier content to restore. " + goBack);
+            throw rejection(
+                    "version " + number + " is the oldest, so there is no earlier content to restore. " + goBack);
         }
         SortedMap<String, Bytes> before = store.filesOf(state, number - 1);
         List<String> changed = selected(ConfigVersion.differences(before, after));
         if (changed.isEmpty()) {
-            throw refusal("version " + number + " changed no file"
+            throw rejection("version " + number + " changed no file"
                     + application.map(name -> " of " + name).orElse(""));
         }
         List<String> conflicts = new ArrayList<>(changed);
         conflicts.retainAll(ConfigVersion.differences(after, state.files()));
         conflicts.retainAll(ConfigVersion.differences(before, state.files()));
         if (!conflicts.isEmpty()) {
-            throw refusal(String.join(", ", conflicts) + " changed again after version " + number
+            throw rejection(String.join(", ", conflicts) + " changed again after version " + number
                     + ", so that version cannot be reverted alone. " + goBack);
         }
         return presentFilesWith(changed, before);
@@ -95,7 +96,7 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
     SortedMap<String, Bytes> to(long number) {
         SortedMap<String, Bytes> all = state.rolledBackTo(number, store.filesOf(state, number));
         if (selected(all.keySet()).isEmpty() && selected(state.files().keySet()).isEmpty()) {
-            throw refusal(
+            throw rejection(
                     "there is no file" + application.map(name -> " of " + name).orElse(""));
         }
         return presentFilesWith(selected(ConfigVersion.differences(state.files(), all)), all);
@@ -120,12 +121,12 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
                 + application
                         .map(name -> " --application " + TerminalText.shellWord(name))
                         .orElse("")
-                + (store.folder.equals(ConfigFolder.DEFAULT)
+                + (store.folder.equals(ConfigKeys.DEFAULT)
                         ? ""
                         : " --folder " + TerminalText.shellWord(store.folder.prefix()));
     }
 
-    private static ExitException refusal(String reason) {
+    private static ExitException rejection(String reason) {
         return ExitException.error(ByteText.ofUnicode("nothing was published: " + TerminalText.line(reason)));
     }
 }

@@ -45,12 +45,12 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
             } while (reports.size() < registered && ++round < MAX_ROUNDS);
         }
         print(reports, registered, store.read());
-        long refusals = reports.values().stream()
-                .filter(report -> !report.state().refusal().isEmpty())
+        long rejections = reports.values().stream()
+                .filter(report -> !report.state().rejection().isEmpty())
                 .count();
-        if (refusals > 0) {
+        if (rejections > 0) {
             throw ExitException.error(
-                    refusals + " of " + reports.size() + " instances have refused the newest configuration;"
+                    rejections + " of " + reports.size() + " instances have refused the newest configuration;"
                             + " correct it, or revert it with pharos config rollback");
         }
         if (reports.isEmpty() || reports.size() < registered) {
@@ -82,7 +82,7 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
                     row.addProperty("instance", report.instance());
                     row.addProperty("version", version);
                     row.addProperty("state", report.summary());
-                    row.addProperty("refusal", report.state().refusal());
+                    row.addProperty("rejection", report.state().rejection());
                     row.addProperty("illness", report.illness());
                     row.addProperty("remark", report.remark());
                     rows.add(row);

@@ -93,7 +93,7 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
                     "etcdctl role grant-permission ROLE readwrite discovery/SERVICE/ --prefix");
             diagnosis.add(
                     "definition-problem",
-                    state.equals("refused"),
+                    state.equals("rejected"),
                     "The definition " + name + " has a problem, and is " + state,
                     problem,
                     problem.contains("permission denied") ? grant : log);

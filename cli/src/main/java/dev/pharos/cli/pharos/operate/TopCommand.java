@@ -34,7 +34,7 @@ public final class TopCommand implements Command {
             new Column("WRITES", "writes", false),
             new Column("WRITTEN", "bytesWritten", true),
             new Column("READ", "bytesRead", true),
-            new Column("REFUSED", "refused", false),
+            new Column("REJECTED", "rejected", false),
             new Column("WATCHES", "watches", false),
             new Column("LEASES", "leases", false),
             new Column("UNUSED", "unusedLeases", false),

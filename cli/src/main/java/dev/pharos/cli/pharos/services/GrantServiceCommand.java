@@ -11,7 +11,7 @@ import dev.pharos.cli.frame.NewPassword;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.rpc.AuthRpc;
-import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.runtime.process.ExitException;
@@ -129,9 +129,9 @@ public final class GrantServiceCommand implements Command {
         grants.put(keys.typePrefix(name, DiscoveryKeys.KeyType.INSTANCE), Permission.Type.READWRITE);
         calls.forEach(other -> grants.put(keys.consumerAckPrefix(other), Permission.Type.READWRITE));
         if (command.arguments().isTrue("config")) {
-            grants.put(ConfigFolder.DEFAULT.prefix() + ConfigFolder.SHARED_APPLICATION, Permission.Type.READ);
-            grants.put(ConfigFolder.DEFAULT.prefix() + name, Permission.Type.READ);
-            grants.put(ConfigFolder.DEFAULT.reports(name), Permission.Type.READWRITE);
+            grants.put(ConfigKeys.DEFAULT.prefix() + ConfigKeys.SHARED_APPLICATION, Permission.Type.READ);
+            grants.put(ConfigKeys.DEFAULT.prefix() + name, Permission.Type.READ);
+            grants.put(ConfigKeys.DEFAULT.reports(name), Permission.Type.READWRITE);
         }
         values(command, "keys").forEach(prefix -> grants.put(prefix, Permission.Type.READWRITE));
         return grants;

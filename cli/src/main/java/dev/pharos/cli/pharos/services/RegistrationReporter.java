@@ -74,7 +74,7 @@ final class RegistrationReporter {
         if (current.state() != reportedState) {
             reportedState = current.state();
             // The refusal has explained the wait.
-            hasWarned |= reportedState == RegistrationState.REFUSED;
+            hasWarned |= reportedState == RegistrationState.REJECTED;
             print(current, text(current));
         } else if (reportedState == RegistrationState.PENDING
                 && !hasWarned
@@ -113,7 +113,7 @@ final class RegistrationReporter {
             case REGISTERED -> registeredText(registration.instance());
             case UNCERTAIN -> "the registry does not respond";
             case LOST -> "the registration is lost; registering again";
-            case REFUSED -> "waiting, because " + registration.problem();
+            case REJECTED -> "waiting, because " + registration.problem();
             case CLOSED -> "deregistered";
         };
     }

@@ -15,7 +15,7 @@ import dev.pharos.discovery.admin.DiscoveryAdmin;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
-import dev.pharos.recovery.backup.ClusterAccess;
+import dev.pharos.recovery.backup.LiveCluster;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.TerminalText;
@@ -154,8 +154,8 @@ public final class ServicesContext implements AutoCloseable {
         return client;
     }
 
-    public ClusterAccess access() {
-        return new ClusterAccess(client, timeout);
+    public LiveCluster access() {
+        return new LiveCluster(client, timeout);
     }
 
     public Optional<TlsOptions> tls() {

@@ -198,7 +198,7 @@ final class MigrateV2Test {
     }
 
     @Test
-    void both_command_lines_log_in_with_the_variables_of_v3_and_explain_a_refusal() throws Exception {
+    void both_command_lines_log_in_with_the_variables_of_v3_and_explain_a_rejection() throws Exception {
         start(Server.PHAROS, "--bcrypt-cost=4");
         cluster.put("/a", "value=1");
         for (String line :
@@ -222,10 +222,10 @@ final class MigrateV2Test {
 
         variables.put("ETCDCTL_API", "2");
         assertThat(V2Tool.OURS.run(variables, "get /a", "")).isEqualTo(new ProgramResult(0, "1\n", ""));
-        ProgramResult refused = V2Tool.OURS.run(variables, "-u ann get /a", "two\n");
-        assertThat(refused.out()).isEqualTo("Password: \n");
-        assertThat(refused.status()).isEqualTo(4);
-        assertThat(refused.err()).startsWith("Error:  110: ").containsPattern("\nHint: .*ann");
+        ProgramResult rejected = V2Tool.OURS.run(variables, "-u ann get /a", "two\n");
+        assertThat(rejected.out()).isEqualTo("Password: \n");
+        assertThat(rejected.status()).isEqualTo(4);
+        assertThat(rejected.err()).startsWith("Error:  110: ").containsPattern("\nHint: .*ann");
         assertThat(V2Tool.OURS.run(variables, "-u ann:two user list", "").err()).contains("\nHint: ");
     }
 

@@ -126,9 +126,9 @@ final class V2EtcdctlTest {
         assertThat(run(V2, backup).err()).startsWith(data + " is not a data directory");
 
         Files.createDirectories(DataDir.at(data, Optional.empty()).store());
-        ProgramResult refused = run(V2, backup);
-        assertThat(refused.status()).isEqualTo(1);
-        assertThat(refused.err()).contains("--wal-dir");
+        ProgramResult rejected = run(V2, backup);
+        assertThat(rejected.status()).isEqualTo(1);
+        assertThat(rejected.err()).contains("--wal-dir");
 
         Path log = Files.createDirectory(directory.resolve("log"));
         Files.writeString(log.resolve("0.wal"), "records");

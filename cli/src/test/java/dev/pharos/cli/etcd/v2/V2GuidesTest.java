@@ -132,9 +132,9 @@ final class V2GuidesTest {
         String backup = "backup --data-dir " + data + " --backup-dir " + copy;
         try (V2Cluster cluster = V2Cluster.start(server, data)) {
             V2Tool.OURS.run(cluster, "set /message Hello");
-            ProgramResult refused = V2Tool.OURS.run(cluster, backup);
-            assertThat(refused.status()).isEqualTo(1);
-            assertThat(refused.err()).contains("stop the");
+            ProgramResult rejected = V2Tool.OURS.run(cluster, backup);
+            assertThat(rejected.status()).isEqualTo(1);
+            assertThat(rejected.err()).contains("stop the");
             // etcd records that an entry is committed together with the next one, and this test kills it.
             V2Tool.OURS.run(cluster, "set /later 1");
         }

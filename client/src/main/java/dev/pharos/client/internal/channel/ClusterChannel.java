@@ -546,11 +546,11 @@ public final class ClusterChannel implements AutoCloseable {
                     })
                     .exceptionallyCompose(thrown -> {
                         Throwable failure = CompletionCause.of(thrown);
-                        if (failure instanceof CallFailedException refused) {
-                            if (refused.is(EtcdError.AUTH_NOT_ENABLED)) {
+                        if (failure instanceof CallFailedException rejected) {
+                            if (rejected.is(EtcdError.AUTH_NOT_ENABLED)) {
                                 return CompletableFuture.completedFuture(Optional.empty());
                             }
-                            if (refused.is(EtcdError.AUTH_FAILED) && passwords.size() > 1) {
+                            if (rejected.is(EtcdError.AUTH_FAILED) && passwords.size() > 1) {
                                 return logIn(user, passwords.subList(1, passwords.size()));
                             }
                         }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
     private static final long IDLE_SECONDS = 30;
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long REFUSED_REOPEN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long REJECTED_REOPEN_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_ANSWER_BATCH_BYTES = 1 << 20;
 
     /** Gets the outcome of a call, unless that is cancelled. */
@@ -218,7 +218,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
         synchronized (this) {
             isRetired = true;
             if (!isAccepted && status.getCode() != Status.Code.UNAVAILABLE) {
-                replaceableAt = System.nanoTime() + REFUSED_REOPEN_NANOS;
+                replaceableAt = System.nanoTime() + REJECTED_REOPEN_NANOS;
             }
             unanswered = List.copyOf(open.values());
             open.clear();

@@ -39,7 +39,7 @@ final class DiscoveryJsonCodecTest {
     }
 
     @Test
-    void a_malformed_instance_is_refused_with_its_text() {
+    void a_malformed_instance_is_rejected_with_its_text() {
         for (String text :
                 new String[] {"", "[]", "{}", "{\"host\":7,\"status\":\"fine\"}", "{\"host\":\"a\",\"weight\":-1}"}) {
             assertThatThrownBy(() -> DiscoveryJsonCodec.decodeInstance("orders", "1", Bytes.fromUtf8(text)))
@@ -55,7 +55,7 @@ final class DiscoveryJsonCodecTest {
     }
 
     @Test
-    void huge_and_deep_values_are_refused_in_one_short_line() {
+    void huge_and_deep_values_are_rejected_in_one_short_line() {
         for (String value :
                 new String[] {"\"" + "x".repeat(70_000) + "\"", "[\n".repeat(10_000) + "1" + "]".repeat(10_000)}) {
             assertThatThrownBy(() -> DiscoveryJsonCodec.decodeSettings(Bytes.fromUtf8("{\"a\":" + value + "}")))

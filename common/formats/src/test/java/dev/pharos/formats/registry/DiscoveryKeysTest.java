@@ -43,7 +43,7 @@ final class DiscoveryKeysTest {
     }
 
     @Test
-    void ambiguous_names_are_refused() {
+    void ambiguous_names_are_rejected() {
         assertThatThrownBy(() -> KEYS.servicePrefix("a/b")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> KEYS.servicePrefix("")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new DiscoveryKeys("a/")).isInstanceOf(IllegalArgumentException.class);

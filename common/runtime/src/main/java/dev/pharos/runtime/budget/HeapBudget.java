@@ -69,10 +69,10 @@ public final class HeapBudget {
     /**
      * Adds a share that reports its refusals.
      *
-     * @param onRefusal is told of each charge that is rejected; must not block
+     * @param onRejection is told of each charge that is rejected; must not block
      */
-    public FairBudget share(String name, long limitBytes, Consumer<Tenant> onRefusal) {
-        FairBudget budget = new FairBudget(pool, limitBytes, 0, onRefusal);
+    public FairBudget share(String name, long limitBytes, Consumer<Tenant> onRejection) {
+        FairBudget budget = new FairBudget(pool, limitBytes, 0, onRejection);
         parts.add(new Part(name, true, limitBytes, budget::usedBytes));
         return budget;
     }

@@ -149,11 +149,11 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
             isLast = true;
             ctx.channel().config().setAutoRead(false);
         } else if (part.decoderResult().isFailure()) {
-            refuse(ctx, 400, "this is not a request in HTTP/1.1, or its path or its headers are too long");
+            reject(ctx, 400, "this is not a request in HTTP/1.1, or its path or its headers are too long");
         } else if (part instanceof HttpRequest request) {
             head = request;
             if (isFromWebPage(ctx, request.headers())) {
-                refuse(ctx, 403, "this port is for programs; call it as localhost, and not from a web page");
+                reject(ctx, 403, "this port is for programs; call it as localhost, and not from a web page");
             } else if (HttpUtil.is100ContinueExpected(request)) {
                 detach(ctx.writeAndFlush(
                         new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE)));
@@ -171,7 +171,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
                 handle(ctx, Objects.requireNonNull(head));
             }
         } else if (content instanceof LastHttpContent || bodyBytes > (long) MAX_EXCESS * limits.maxBodyBytes()) {
-            refuse(ctx, 413, "a body may have " + limits.maxBodyBytes() + " bytes here");
+            reject(ctx, 413, "a body may have " + limits.maxBodyBytes() + " bytes here");
         }
     }
 
@@ -180,7 +180,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         try {
             request = parse(head, ctx.channel().id().asLongText());
         } catch (IllegalArgumentException malformed) {
-            refuse(ctx, 400, "the path is malformed: " + malformed.getMessage());
+            reject(ctx, 400, "the path is malformed: " + malformed.getMessage());
             return;
         }
         isLast |= !limits.isPersistent()
@@ -189,7 +189,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         try {
             answer(ctx, handler.handle(request));
         } catch (RejectedExecutionException busy) {
-            refuse(ctx, 503, "too many requests are waiting; try again");
+            reject(ctx, 503, "too many requests are waiting; try again");
         } catch (RuntimeException failure) {
             answer(ctx, CompletableFuture.failedFuture(failure));
         }
@@ -216,7 +216,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
                 abandoned);
     }
 
-    private void refuse(ChannelHandlerContext ctx, int status, String reason) {
+    private void reject(ChannelHandlerContext ctx, int status, String reason) {
         isLast = true;
         answer(ctx, CompletableFuture.completedFuture(Reply.text(status, reason)));
     }

@@ -26,7 +26,7 @@ class FieldCountTest {
     }
 
     @Test
-    void thousands_of_unknown_fields_are_refused() {
+    void thousands_of_unknown_fields_are_rejected() {
         assertThatThrownBy(() -> check(unknownFields(20_000))).hasMessageContaining("request is too large");
     }
 

@@ -49,11 +49,11 @@ public final class DurableFiles {
     /** Renames a file or folder, whose content must be on disk already. An existing file is replaced. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        syncFolder(to.resolveSibling("."));
+        syncDirectory(to.resolveSibling("."));
     }
 
     /** Puts the names in a folder on disk. Windows can't open a folder, and its file system doesn't need this. */
-    public static void syncFolder(Path folder) throws IOException {
+    public static void syncDirectory(Path folder) throws IOException {
         if (File.separatorChar == '/') {
             try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
                 channel.force(true);

@@ -45,7 +45,7 @@ public final class FairBudget {
 
     private final @Nullable FairBudget pool;
     private final Share root;
-    private final Consumer<Tenant> onRefusal;
+    private final Consumer<Tenant> onRejection;
 
     /** What each tenant of a pool may hold, however much the others do; 0 for other budgets. */
     private final long minShareBytes;
@@ -58,11 +58,11 @@ public final class FairBudget {
         this(null, capacityBytes, 0, tenant -> {});
     }
 
-    public FairBudget(@Nullable FairBudget pool, long capacityBytes, long minShareBytes, Consumer<Tenant> onRefusal) {
+    public FairBudget(@Nullable FairBudget pool, long capacityBytes, long minShareBytes, Consumer<Tenant> onRejection) {
         this.lock = pool == null ? this : pool.lock;
         this.pool = pool;
         this.minShareBytes = minShareBytes;
-        this.onRefusal = onRefusal;
+        this.onRejection = onRejection;
         this.root = new Share(null, this, capacityBytes);
     }
 
@@ -331,7 +331,7 @@ public final class FairBudget {
                 add(hasRoom ? bytes : 0);
             }
             if (!hasRoom) {
-                onRefusal.accept(tenant);
+                onRejection.accept(tenant);
             }
             return hasRoom;
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.wire.contract.ContractTable;
 import dev.pharos.wire.internal.GatewayHttpStatus;
 import dev.pharos.wire.internal.GoStatusText;
-import dev.pharos.wire.internal.GrpcRefusal;
+import dev.pharos.wire.internal.GrpcRejection;
 import dev.pharos.wire.internal.WatchCancelReason;
 import io.grpc.Status;
 import java.util.Arrays;
@@ -72,15 +72,15 @@ class ErrorTextTest {
     }
 
     @Test
-    void refusals_below_the_services_have_the_texts_of_the_contract() {
-        assertThat(GoStatusText.of(GrpcRefusal.messageTooLarge(3_000_000, 2_097_152)))
+    void rejections_below_the_services_have_the_texts_of_the_contract() {
+        assertThat(GoStatusText.of(GrpcRejection.messageTooLarge(3_000_000, 2_097_152)))
                 .isEqualTo("rpc error: code = ResourceExhausted desc = "
                         + "grpc: received message larger than max (3000000 vs. 2097152)");
-        assertThat(GoStatusText.of(GrpcRefusal.unknownService("a.B")))
+        assertThat(GoStatusText.of(GrpcRejection.unknownService("a.B")))
                 .isEqualTo("rpc error: code = Unimplemented desc = unknown service a.B");
-        assertThat(GoStatusText.of(GrpcRefusal.unknownMethod("C", "a.B")))
+        assertThat(GoStatusText.of(GrpcRejection.unknownMethod("C", "a.B")))
                 .isEqualTo("rpc error: code = Unimplemented desc = unknown method C for service a.B");
-        assertThat(GoStatusText.of(GrpcRefusal.malformedRequest("cut off")))
+        assertThat(GoStatusText.of(GrpcRejection.malformedRequest("cut off")))
                 .isEqualTo("rpc error: code = Internal desc = grpc: error unmarshalling request: cut off");
     }
 }

@@ -43,7 +43,7 @@ class SrvResolverTest {
     }
 
     @Test
-    void a_record_of_an_odd_host_is_refused() {
+    void a_record_of_an_odd_host_is_rejected() {
         assertThat(SrvRecord.parse("1 2 3 .")).isEqualTo(new SrvRecord(1, 2, 3, ""));
         assertThat(SrvRecord.parse("1 2 65535 a-b.c_d.")).isEqualTo(new SrvRecord(1, 2, 65535, "a-b.c_d"));
         for (String odd : List.of("", "1 2 3", "1 2 3 a,b=http://c.", "1 2 3 a b.", "x 2 3 a.", "1 2 3 a/b.")) {

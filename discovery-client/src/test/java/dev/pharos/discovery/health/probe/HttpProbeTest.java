@@ -160,7 +160,7 @@ final class HttpProbeTest {
     }
 
     @Test
-    void an_invalid_url_is_refused_at_once() {
+    void an_invalid_url_is_rejected_at_once() {
         assertThatThrownBy(() -> HttpProbe.get("localhost:8080")).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -156,7 +156,7 @@ public final class FileSystemDisk implements Disk {
                     folder.resolve(LOCK_NAME),
                     Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
                     permissions(folder, "rw-------"));
-            FolderLock lock = new FolderLock(channel, tryLock(channel));
+            DirectoryLock lock = new DirectoryLock(channel, tryLock(channel));
             locked = true;
             return lock;
         } catch (IOException e) {
@@ -196,11 +196,11 @@ public final class FileSystemDisk implements Disk {
                 : new FileAttribute<?>[0];
     }
 
-    private final class FolderLock implements DiskLock {
+    private final class DirectoryLock implements DiskLock {
         private final FileChannel channel;
         private final FileLock lock;
 
-        FolderLock(FileChannel channel, FileLock lock) {
+        DirectoryLock(FileChannel channel, FileLock lock) {
             this.channel = channel;
             this.lock = lock;
         }

@@ -78,7 +78,7 @@ public final class Arguments {
     }
 
     /** Fails if there are unknown options. Otherwise a misspelt option would be ignored silently. */
-    public void refuseUnknownOptions() {
+    public void rejectUnknownOptions() {
         for (String name : options.keySet()) {
             if (!asked.contains(name)) {
                 throw new ScenarioException("no such option: " + name);

@@ -4,7 +4,7 @@ import dev.pharos.raft.codec.MembershipChangeCodec;
 import dev.pharos.raft.core.RaftCore.ProposalOutcome;
 import dev.pharos.raft.core.RaftCore.ProposalOutcome.Appended;
 import dev.pharos.raft.core.RaftCore.ProposalOutcome.Forwarded;
-import dev.pharos.raft.core.RaftCore.ProposalOutcome.Refused;
+import dev.pharos.raft.core.RaftCore.ProposalOutcome.Rejected;
 import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Proposal;
@@ -83,7 +83,7 @@ final class InputCommands {
         if (outcome instanceof Forwarded forwarded) {
             return "forwarded to " + forwarded.leader();
         }
-        return "refused: " + ((Refused) outcome).reason();
+        return "refused: " + ((Rejected) outcome).reason();
     }
 
     /** {@code read MEMBER NAME ...}. */

@@ -8,14 +8,14 @@ import dev.pharos.raft.model.RaftMessage.AppendAccepted;
 import dev.pharos.raft.model.RaftMessage.AppendRejected;
 import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
-import dev.pharos.raft.model.RaftMessage.HeartbeatAnswer;
+import dev.pharos.raft.model.RaftMessage.HeartbeatResponse;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
-import dev.pharos.raft.model.RaftMessage.ReadIndexAnswer;
 import dev.pharos.raft.model.RaftMessage.ReadIndexRequest;
+import dev.pharos.raft.model.RaftMessage.ReadIndexResponse;
 import dev.pharos.raft.model.RaftMessage.TimeoutNow;
 import dev.pharos.raft.model.RaftMessage.TransferLeader;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer;
 import dev.pharos.raft.model.RaftMessage.VoteRequest;
+import dev.pharos.raft.model.RaftMessage.VoteResponse;
 import dev.pharos.raft.model.VoteKind;
 import java.nio.ByteBuffer;
 import java.util.stream.Collectors;
@@ -64,7 +64,7 @@ public final class MessageText implements RaftMessage.Handler<String> {
 
     @Override
     public String onAppendRejected(AppendRejected rejected) {
-        return head("REJECTED", rejected) + " refused=" + rejected.refused() + " hint=" + rejected.hint();
+        return head("REJECTED", rejected) + " refused=" + rejected.rejected() + " hint=" + rejected.hint();
     }
 
     @Override
@@ -73,7 +73,7 @@ public final class MessageText implements RaftMessage.Handler<String> {
     }
 
     @Override
-    public String onHeartbeatAnswer(HeartbeatAnswer answer) {
+    public String onHeartbeatResponse(HeartbeatResponse answer) {
         return head("HEARTBEAT_ANSWER", answer) + " " + round(answer.context());
     }
 
@@ -88,7 +88,7 @@ public final class MessageText implements RaftMessage.Handler<String> {
     }
 
     @Override
-    public String onVoteAnswer(VoteAnswer answer) {
+    public String onVoteResponse(VoteResponse answer) {
         String prefix = answer.kind() == VoteKind.PRE_VOTE ? "PRE_VOTE_" : "VOTE_";
         return head(prefix + answer.verdict(), answer);
     }
@@ -116,7 +116,7 @@ public final class MessageText implements RaftMessage.Handler<String> {
     }
 
     @Override
-    public String onReadIndexAnswer(ReadIndexAnswer answer) {
+    public String onReadIndexResponse(ReadIndexResponse answer) {
         return head("READ_ANSWER", answer) + " " + answer.context() + " index=" + answer.index();
     }
 

@@ -9,8 +9,8 @@ import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.RaftMessage;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
+import dev.pharos.raft.model.RaftMessage.VoteResponse;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.model.VoteKind;
 import java.util.function.LongFunction;
@@ -56,7 +56,7 @@ public final class GroupWatch {
 
     public void sent(long member, RaftMessage message, RaftCore core) {
         promises.sent(member, message, core.status().term(), core.log());
-        if (message instanceof VoteAnswer answer
+        if (message instanceof VoteResponse answer
                 && answer.kind() != VoteKind.PRE_VOTE
                 && answer.verdict() == Verdict.GRANTED) {
             elections.votes(member, answer.term(), answer.to());

@@ -5,9 +5,9 @@ import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.AppendAccepted;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
 import dev.pharos.raft.model.RaftMessage.VoteRequest;
+import dev.pharos.raft.model.RaftMessage.VoteResponse;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.VoteKind;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,7 +41,7 @@ final class Promises {
             told.votedFor = 0;
             told.accepted = EntryId.ZERO;
         }
-        if (message instanceof VoteAnswer answer
+        if (message instanceof VoteResponse answer
                 && answer.kind() != VoteKind.PRE_VOTE
                 && answer.verdict() == Verdict.GRANTED) {
             told.votedFor = answer.to();
@@ -62,7 +62,7 @@ final class Promises {
             return false;
         }
         boolean preVote = (message instanceof VoteRequest request && request.kind() == VoteKind.PRE_VOTE)
-                || (message instanceof VoteAnswer answer && answer.kind() == VoteKind.PRE_VOTE);
+                || (message instanceof VoteResponse answer && answer.kind() == VoteKind.PRE_VOTE);
         return !preVote;
     }
 

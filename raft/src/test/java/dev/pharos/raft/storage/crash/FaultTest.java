@@ -36,7 +36,7 @@ class FaultTest {
             failed = workload.log.faults().containsKey(kind);
             if (!finished) {
                 stopped++;
-                assertRefusesAllWork(workload);
+                assertRejectsAllWork(workload);
             }
             CrashCheck.crashInEveryWay(workload, Effort.SOME, nth);
         }
@@ -52,7 +52,7 @@ class FaultTest {
             workload.log.limitBytes(capacity);
             if (!workload.run()) {
                 stopped++;
-                assertRefusesAllWork(workload);
+                assertRejectsAllWork(workload);
             }
             CrashCheck.crashInEveryWay(workload, Effort.SOME, capacity);
         }
@@ -75,7 +75,7 @@ class FaultTest {
         CrashCheck.crashInEveryWay(workload, Effort.SOME, 1);
     }
 
-    private static void assertRefusesAllWork(Workload workload) {
+    private static void assertRejectsAllWork(Workload workload) {
         workload.member().ifPresent(member -> {
             for (int i = 0; i < 2; i++) {
                 assertThatThrownBy(() -> member.hardState(9, 9, 1))

@@ -80,7 +80,7 @@ class FileSystemDiskTest {
     }
 
     @Test
-    void second_lock_in_this_process_is_refused_and_does_not_break_the_first() throws Exception {
+    void second_lock_in_this_process_is_rejected_and_does_not_break_the_first() throws Exception {
         FileSystemDisk disk = FileSystemDisk.at(root);
         try (DiskLock lock = disk.lock()) {
             assertThat(lock).isNotNull();

@@ -13,7 +13,7 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.EndpointFailures.Cause;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.formats.internal.config.ConfigEntry;
-import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.ConfigMarker;
 import dev.pharos.formats.internal.config.ConfigQuestion;
 import dev.pharos.formats.internal.config.ConfigReport;
@@ -112,7 +112,7 @@ public final class ConfigFollower implements AutoCloseable {
     private long stableRevision;
 
     /** A change is offered once: each attempt may disturb the program. */
-    private Optional<Map<String, Bytes>> refused = Optional.empty();
+    private Optional<Map<String, Bytes>> rejected = Optional.empty();
 
     private Optional<LastGoodCopy> copy = Optional.empty();
     private boolean isSaved;
@@ -187,7 +187,7 @@ public final class ConfigFollower implements AutoCloseable {
         try {
             View view = readWithRetries(added, timeout);
             SortedMap<String, ConfigEntry> files = select(added, ConfigMarker.resolve(view.keys(), ""));
-            fallback.ifPresent(kept -> requireNotRefused(kept, added, files));
+            fallback.ifPresent(kept -> requireNotRejected(kept, added, files));
             check.accept(files);
             add(files, view.revision());
         } catch (CallFailedException | InvalidConfigException failure) {
@@ -206,15 +206,15 @@ public final class ConfigFollower implements AutoCloseable {
      *
      * @param wouldHelp whether the files of the copy would have helped
      */
-    public void refuseLoaded(Predicate<SortedMap<String, ConfigEntry>> wouldHelp) {
-        copy.filter(kept -> wouldHelp.test(kept.files())).ifPresent(kept -> save(kept.refusing(stable)));
+    public void rejectLoaded(Predicate<SortedMap<String, ConfigEntry>> wouldHelp) {
+        copy.filter(kept -> wouldHelp.test(kept.files())).ifPresent(kept -> save(kept.rejecting(stable)));
     }
 
     private Optional<LastGoodCopy> loadCopy(Consumer<String> warnings) {
         try {
             Optional<LastGoodCopy> kept = copyFile.isEmpty() ? Optional.empty() : LastGoodCopy.load(copyFile.get());
             // A refusal counts for one start: a new release may need the very change that the old one has refused.
-            kept.filter(found -> !found.refused().isEmpty()).ifPresent(found -> save(found.refusing(found.files())));
+            kept.filter(found -> !found.rejected().isEmpty()).ifPresent(found -> save(found.rejecting(found.files())));
             return kept;
         } catch (IOException unreadable) {
             warnings.accept("Cannot read the last good configuration in " + copyFile.orElseThrow() + ": " + unreadable);
@@ -223,14 +223,14 @@ public final class ConfigFollower implements AutoCloseable {
     }
 
     /** What a program can't bind, it notices too late during a start to turn to the copy. */
-    private static void requireNotRefused(LastGoodCopy kept, List<ConfigScope> added, Map<String, ConfigEntry> files) {
-        List<String> keys = kept.refused().keySet().stream()
+    private static void requireNotRejected(LastGoodCopy kept, List<ConfigScope> added, Map<String, ConfigEntry> files) {
+        List<String> keys = kept.rejected().keySet().stream()
                 .filter(key -> ConfigScope.contain(added, key))
                 .toList();
         if (!keys.isEmpty()
                 && keys.stream()
                         .allMatch(key -> ConfigEntry.hash(files, key)
-                                .equals(kept.refused().get(key)))) {
+                                .equals(kept.rejected().get(key)))) {
             throw new InvalidConfigException(String.join(", ", keys), "this was refused before the restart", null);
         }
     }
@@ -337,7 +337,7 @@ public final class ConfigFollower implements AutoCloseable {
      * @param application under which the reports are written
      * @param delay for how long changes are batched
      */
-    public void start(Program program, ConfigFolder folder, String application, Duration delay) {
+    public void start(Program program, ConfigKeys folder, String application, Duration delay) {
         ConfigReporter reports = new ConfigReporter(client, folder.reports(application) + id, program);
         reporter = reports;
         onUpdate = () -> schedule(program, reports, delay);
@@ -407,7 +407,7 @@ public final class ConfigFollower implements AutoCloseable {
     }
 
     private boolean isNew(Map<String, Bytes> contents) {
-        return !contents.equals(ConfigEntry.values(inUse)) && !refused.equals(Optional.of(contents));
+        return !contents.equals(ConfigEntry.values(inUse)) && !rejected.equals(Optional.of(contents));
     }
 
     private void offerIfNew(
@@ -417,7 +417,7 @@ public final class ConfigFollower implements AutoCloseable {
             Consumer<SortedMap<String, ConfigEntry>> program) {
         Map<String, Bytes> contents = ConfigEntry.values(wanted);
         if (isNew(contents) && !offer(wanted, trial.isEmpty() ? "" : " as a canary", program)) {
-            refused = Optional.of(contents);
+            rejected = Optional.of(contents);
             isSaved &= !trial.isEmpty();
             if (trial.isEmpty() && !ConfigEntry.values(stable).equals(ConfigEntry.values(inUse))) {
                 offer(stable, " to end its trial", program);
@@ -425,13 +425,13 @@ public final class ConfigFollower implements AutoCloseable {
         }
         if (contents.equals(ConfigEntry.values(inUse))) {
             inUse = wanted;
-            refused = Optional.empty();
+            rejected = Optional.empty();
             problem = "";
         }
         if (trial.isEmpty()) {
-            if (refused.isEmpty()) {
+            if (rejected.isEmpty()) {
                 isSaved &= contents.equals(ConfigEntry.values(stable))
-                        && copy.filter(kept -> kept.refused().isEmpty()).isPresent();
+                        && copy.filter(kept -> kept.rejected().isEmpty()).isPresent();
                 stable = wanted;
                 stableRevision = revision;
             }
@@ -467,7 +467,7 @@ public final class ConfigFollower implements AutoCloseable {
                             stableRevision,
                             Instant.now().truncatedTo(ChronoUnit.SECONDS),
                             Map.of())
-                    .refusing(wanted));
+                    .rejecting(wanted));
             // An optional import may have started with nothing, which is not good.
             copy.filter(kept -> kept.revision() > 0).ifPresent(this::save);
             isSaved = true;
@@ -488,7 +488,7 @@ public final class ConfigFollower implements AutoCloseable {
     }
 
     private void setProblem(String newProblem) {
-        if (!newProblem.equals(problem) && refused.isEmpty()) {
+        if (!newProblem.equals(problem) && rejected.isEmpty()) {
             problem = newProblem;
             LOG.log(WARNING, "Keeping the configuration as it is, because {0}", newProblem);
         }
@@ -513,20 +513,20 @@ public final class ConfigFollower implements AutoCloseable {
      *
      * @param scopes the prefixes of the single keys of its scopes
      * @param revision the last one at which it was the cluster's
-     * @param refused the hashes of the keys of a later change that the program has refused; empty for a deletion
+     * @param rejected the hashes of the keys of a later change that the program has refused; empty for a deletion
      */
     private record LastGoodCopy(
             List<String> scopes,
             SortedMap<String, ConfigEntry> files,
             long revision,
             Instant time,
-            Map<String, String> refused) {
+            Map<String, String> rejected) {
         boolean covers(List<ConfigScope> wanted) {
             return wanted.stream().map(ConfigScope::singles).allMatch(scopes::contains);
         }
 
         /** Returns the same copy, which notes how some other files differ from it. */
-        LastGoodCopy refusing(Map<String, ConfigEntry> others) {
+        LastGoodCopy rejecting(Map<String, ConfigEntry> others) {
             Map<String, String> hashes = new TreeMap<>();
             ConfigVersion.differences(ConfigEntry.values(files), ConfigEntry.values(others))
                     .forEach(key -> hashes.put(key, ConfigEntry.hash(others, key)));
@@ -543,7 +543,7 @@ public final class ConfigFollower implements AutoCloseable {
                     entry.revision() + " "
                             + Base64.getEncoder().encodeToString(entry.value().toByteArray())));
             JsonObject hashes = new JsonObject();
-            refused.forEach(hashes::addProperty);
+            rejected.forEach(hashes::addProperty);
             JsonObject json = new JsonObject();
             json.add("scopes", prefixes);
             json.add("files", contents);
@@ -576,8 +576,8 @@ public final class ConfigFollower implements AutoCloseable {
                                     Long.parseLong(parts[0]),
                                     false));
                 });
-                Map<String, String> refused = new TreeMap<>();
-                json.getAsJsonObject("refused").asMap().forEach((key, hash) -> refused.put(key, hash.getAsString()));
+                Map<String, String> rejected = new TreeMap<>();
+                json.getAsJsonObject("refused").asMap().forEach((key, hash) -> rejected.put(key, hash.getAsString()));
                 return Optional.of(new LastGoodCopy(
                         json.getAsJsonArray("scopes").asList().stream()
                                 .map(JsonElement::getAsString)
@@ -585,7 +585,7 @@ public final class ConfigFollower implements AutoCloseable {
                         files,
                         json.get("revision").getAsLong(),
                         Instant.parse(json.get("time").getAsString()),
-                        refused));
+                        rejected));
             } catch (NoSuchFileException missing) {
                 return Optional.empty();
             } catch (RuntimeException malformed) {

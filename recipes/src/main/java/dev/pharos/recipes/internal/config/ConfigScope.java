@@ -1,7 +1,7 @@
 package dev.pharos.recipes.internal.config;
 
-import dev.pharos.formats.internal.config.ConfigFolder;
 import dev.pharos.formats.internal.config.ConfigFormat;
+import dev.pharos.formats.internal.config.ConfigKeys;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,10 +13,10 @@ import java.util.stream.Stream;
  * @param profile empty for the configuration of all profiles
  * @param separator between the name and the profile, for single keys
  */
-public record ConfigScope(ConfigFolder folder, String name, String profile, String separator) {
+public record ConfigScope(ConfigKeys folder, String name, String profile, String separator) {
     /** Returns the scopes of some names and profiles; a later one overrides an earlier one. */
     public static List<ConfigScope> all(
-            ConfigFolder folder, List<String> names, List<String> profiles, String separator) {
+            ConfigKeys folder, List<String> names, List<String> profiles, String separator) {
         return Stream.concat(Stream.of(""), profiles.stream())
                 .flatMap(profile -> names.stream().map(name -> new ConfigScope(folder, name, profile, separator)))
                 .distinct()

@@ -292,7 +292,7 @@ public final class QueuePosition implements SessionListener {
     private CompletableFuture<Boolean> announceAndDelete() {
         return client().release(keys, revision)
                 .exceptionallyCompose(
-                        failure -> CompletionCause.of(failure) instanceof CallFailedException call && call.isRefusal()
+                        failure -> CompletionCause.of(failure) instanceof CallFailedException call && call.isRejection()
                                 ? CompletableFuture.completedFuture(false)
                                 : CompletableFuture.failedFuture(failure))
                 .thenCompose(isDeleted -> isDeleted ? CompletableFuture.completedFuture(true) : delete());

@@ -93,8 +93,8 @@ public final class RetryingCall<A> {
      * earlier attempt that got no response.
      */
     static Throwable toUnknownOutcome(Throwable last) {
-        return last instanceof CallFailedException refusal && refusal.outcome() == Outcome.NOT_APPLIED
-                ? unknownOutcome("then the retry failed: " + refusal.getMessage())
+        return last instanceof CallFailedException rejection && rejection.outcome() == Outcome.NOT_APPLIED
+                ? unknownOutcome("then the retry failed: " + rejection.getMessage())
                 : last;
     }
 

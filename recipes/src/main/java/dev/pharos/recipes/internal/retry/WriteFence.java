@@ -312,7 +312,7 @@ public final class WriteFence {
                     }
                     return ticket.lease() != NO_LEASE
                                     && CompletionCause.of(failure) instanceof CallFailedException call
-                                    && call.isRefusal()
+                                    && call.isRejection()
                             ? abandon(ticket, String.valueOf(call.getMessage()))
                             : CompletableFuture.failedFuture(failure);
                 });

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 final class RetryingCallTest {
     private final CallFailedException unavailable = CallFailedException.of(Status.UNAVAILABLE, Outcome.NOT_APPLIED);
     private final CallFailedException lostResponse = CallFailedException.of(Status.UNAVAILABLE, Outcome.UNKNOWN);
-    private final CallFailedException refusal =
+    private final CallFailedException rejection =
             CallFailedException.of(EtcdError.PERMISSION_DENIED.toStatus(), Outcome.NOT_APPLIED);
 
     private final Client client = Client.connect("127.0.0.1:1");
@@ -56,15 +56,15 @@ final class RetryingCallTest {
     }
 
     @Test
-    void a_refusal_is_not_retried() {
-        assertThatThrownBy(callWithFailures(unavailable, refusal)::join).hasCause(refusal);
+    void a_rejection_is_not_retried() {
+        assertThatThrownBy(callWithFailures(unavailable, rejection)::join).hasCause(rejection);
     }
 
     @Test
-    void a_refusal_after_a_lost_response_has_an_unknown_outcome() {
-        assertThatThrownBy(callWithFailures(lostResponse, refusal)::join)
+    void a_rejection_after_a_lost_response_has_an_unknown_outcome() {
+        assertThatThrownBy(callWithFailures(lostResponse, rejection)::join)
                 .hasCauseInstanceOf(CallOutcomeUnknownException.class)
-                .hasMessageContaining(refusal.description());
+                .hasMessageContaining(rejection.description());
     }
 
     @Test

@@ -158,7 +158,7 @@ final class RetryingCommitterTest {
     }
 
     @Test
-    void a_refusal_is_reported_at_once() {
+    void a_rejection_is_reported_at_once() {
         assertThatThrownBy(() -> committer
                         .commitExactlyOnce(Txn.of(Put.of("a", "1"), Put.of("a", "2")), before)
                         .join())

@@ -52,8 +52,8 @@ final class ConsoleRouter implements RequestHandler {
         exchange.addHeader("Cache-Control", "no-store");
         try {
             return route(exchange);
-        } catch (PageException refused) {
-            return exchange.respondAtOnce(ResponseSender.error(refused));
+        } catch (PageException rejected) {
+            return exchange.respondAtOnce(ResponseSender.error(rejected));
         }
     }
 

@@ -147,22 +147,22 @@ final class ConsoleSessions {
             protected void onBody(byte[] body) {
                 Optional<AuthenticateRequest> request = parseLogin(body);
                 if (member.status().leader() == 0) {
-                    refuse(exchange, 503, EtcdError.NO_LEADER.message());
+                    reject(exchange, 503, EtcdError.NO_LEADER.message());
                 } else if (request.isPresent()) {
                     authenticate(exchange, request.get());
                 } else {
-                    refuse(exchange, 400, "a login is JSON with a name and a password");
+                    reject(exchange, 400, "a login is JSON with a name and a password");
                 }
             }
 
             @Override
             protected void onTooLarge(long atLeastBytes) {
-                refuse(exchange, 413, "the name or the password is too long");
+                reject(exchange, 413, "the name or the password is too long");
             }
         };
     }
 
-    private static void refuse(HttpServerExchange exchange, int status, String message) {
+    private static void reject(HttpServerExchange exchange, int status, String message) {
         exchange.respond(ResponseSender.error(new PageException(status, message)));
     }
 
@@ -195,7 +195,7 @@ final class ConsoleSessions {
                     public void onError(Throwable failure) {
                         Status status = Status.fromThrowable(failure);
                         int httpStatus = status.getCode() == Status.Code.INVALID_ARGUMENT ? 401 : 503;
-                        refuse(exchange, httpStatus, String.valueOf(status.getDescription()));
+                        reject(exchange, httpStatus, String.valueOf(status.getDescription()));
                     }
 
                     @Override

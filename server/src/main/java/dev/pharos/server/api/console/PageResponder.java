@@ -126,7 +126,7 @@ final class PageResponder implements AutoCloseable {
             @Override
             protected void onTooLarge(long atLeastBytes) {
                 String advice = "the console edits files of up to 256 KiB; use pharos config push";
-                refuse(exchange, "", new PageException(413, advice));
+                reject(exchange, "", new PageException(413, advice));
             }
         };
     }
@@ -156,8 +156,8 @@ final class PageResponder implements AutoCloseable {
                 throw new PageException(414, "the parameters may have " + MAX_TARGET_CHARS + " bytes at most");
             }
             pageQueue.submit(tenant, REQUEST_OVERHEAD_BYTES + (long) request.getSerializedSize(), rendering);
-        } catch (PageException refused) {
-            json.completeExceptionally(refused);
+        } catch (PageException rejected) {
+            json.completeExceptionally(rejected);
         }
         return json;
     }
@@ -225,7 +225,7 @@ final class PageResponder implements AutoCloseable {
                         bytes,
                         () -> answer(exchange, caller, answer)))
                 .exceptionally(failure -> {
-                    refuse(exchange, "", CompletionCause.of(failure));
+                    reject(exchange, "", CompletionCause.of(failure));
                     return null;
                 }));
     }
@@ -242,11 +242,11 @@ final class PageResponder implements AutoCloseable {
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException failure) {
-            refuse(exchange, user, failure);
+            reject(exchange, user, failure);
         }
     }
 
-    private void refuse(HttpServerExchange exchange, String user, Throwable failure) {
+    private void reject(HttpServerExchange exchange, String user, Throwable failure) {
         PageException explained = explain(failure);
         audit(exchange, user, "HTTP " + explained.status());
         exchange.respond(ResponseSender.error(explained));

@@ -6,7 +6,7 @@ import dev.pharos.server.network.http.json.JsonObjectSplitter;
 import dev.pharos.server.network.http.json.ProtobufJsonReader;
 import dev.pharos.server.network.http.json.ProtobufJsonReader.InvalidJsonException;
 import dev.pharos.wire.error.ErrorExplanation;
-import dev.pharos.wire.internal.GrpcRefusal;
+import dev.pharos.wire.internal.GrpcRejection;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -83,9 +83,9 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             public Message parse(InputStream response) {
                 try {
                     releaseMemory = responseMemory.reserve(headers, response.available());
-                } catch (StatusRuntimeException refused) {
-                    memoryError = refused.getStatus();
-                    throw refused;
+                } catch (StatusRuntimeException rejected) {
+                    memoryError = rejected.getStatus();
+                    throw rejected;
                 } catch (IOException broken) {
                     throw new UncheckedIOException(broken);
                 }
@@ -196,13 +196,13 @@ final class GatewayCall extends ClientCall.Listener<Message> {
                 send(read(object.get()));
                 endRequests();
             } else if (inputEnded && input.bufferedBytes() > 0) {
-                refuse(Status.INVALID_ARGUMENT.withDescription("unexpected EOF"));
+                reject(Status.INVALID_ARGUMENT.withDescription("unexpected EOF"));
             } else if (inputEnded) {
                 send(prototype);
                 endRequests();
             }
         } catch (InvalidJsonException malformed) {
-            refuse(Status.INVALID_ARGUMENT.withDescription(malformed.getMessage()));
+            reject(Status.INVALID_ARGUMENT.withDescription(malformed.getMessage()));
         }
     }
 
@@ -233,7 +233,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     private void send(Message request) {
         int bytes = request.getSerializedSize();
         if (bytes > maxMessageBytes) {
-            refuse(GrpcRefusal.messageTooLarge(bytes, maxMessageBytes));
+            reject(GrpcRejection.messageTooLarge(bytes, maxMessageBytes));
         } else {
             call.sendMessage(request);
         }
@@ -248,14 +248,14 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     }
 
     /** Ends the call with this status, whatever the service does. */
-    void refuse(Status status) {
+    void reject(Status status) {
         if (!closed) {
             closed = true;
             input.clear();
             releaseMemory.run();
             call.cancel("refused by the gateway", null);
             if (hasSingleRequest()) {
-                response.refuse(status);
+                response.reject(status);
             } else {
                 response.close(status, "");
             }
@@ -300,7 +300,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
         void send(Message message, Runnable onSent);
 
         /** Ends a call that was never made because its request was invalid. */
-        void refuse(Status status);
+        void reject(Status status);
 
         /** Ends the call with its status, and an explanation that may be empty. */
         void close(Status status, String explanation);

@@ -12,7 +12,7 @@ import dev.pharos.server.network.http.RequestHead;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.internal.GatewayHttpStatus;
-import dev.pharos.wire.internal.GrpcRefusal;
+import dev.pharos.wire.internal.GrpcRejection;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -201,7 +201,7 @@ public final class JsonGateway {
             call.feed(bytes);
             int waiting = call.waitingBytes();
             if (waiting > settings.maxTextBytes()) {
-                call.refuse(GrpcRefusal.messageTooLarge(waiting, settings.maxMessageBytes()));
+                call.reject(GrpcRejection.messageTooLarge(waiting, settings.maxMessageBytes()));
             } else if (waiting > MAX_WAITING_BYTES && !call.hasSingleRequest() && !call.isReady()) {
                 exchange.pauseBody();
             }
@@ -259,7 +259,7 @@ public final class JsonGateway {
         }
 
         @Override
-        public void refuse(Status status) {
+        public void reject(Status status) {
             exchange.respond(errorResponse(GatewayHttpStatus.of(status.getCode()), status));
         }
 

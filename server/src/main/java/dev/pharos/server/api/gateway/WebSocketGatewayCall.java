@@ -6,7 +6,7 @@ import com.google.protobuf.Message;
 import dev.pharos.server.api.gateway.GatewayCall.GatewayResponse;
 import dev.pharos.server.network.limits.ReceiveAccount;
 import dev.pharos.server.network.limits.ReceiveBudget;
-import dev.pharos.wire.internal.GrpcRefusal;
+import dev.pharos.wire.internal.GrpcRejection;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -59,10 +59,10 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
                 headers,
                 new WebSocketResponse(ctx, stream),
                 () -> ctx.channel().config().setAutoRead(true));
-        account = budget.open(ctx.channel(), () -> refuse(ctx));
+        account = budget.open(ctx.channel(), () -> reject(ctx));
     }
 
-    private void refuse(ChannelHandlerContext ctx) {
+    private void reject(ChannelHandlerContext ctx) {
         if (account != null) {
             account.setHeldBytes(0);
             account = null;
@@ -111,7 +111,7 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
         call.feed(bytes);
         int waiting = call.waitingBytes();
         if (waiting > settings.maxTextBytes()) {
-            call.refuse(GrpcRefusal.messageTooLarge(waiting, settings.maxMessageBytes()));
+            call.reject(GrpcRejection.messageTooLarge(waiting, settings.maxMessageBytes()));
         } else if (waiting > 0 && !call.hasSingleRequest() && !call.isReady()) {
             ctx.channel().config().setAutoRead(false);
         }
@@ -161,7 +161,7 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
         }
 
         @Override
-        public void refuse(Status status) {
+        public void reject(Status status) {
             send(GatewayJson.error(status, ""));
             close();
         }

@@ -60,10 +60,10 @@ record AccessRules(int maxTxnOperations) {
     }
 
     /** Returns the error for the client. etcd's lock and election services report theirs with another code. */
-    static StatusRuntimeException toStatus(MethodDescriptor<?, ?> method, Throwable refusal) {
+    static StatusRuntimeException toStatus(MethodDescriptor<?, ?> method, Throwable rejection) {
         String service = method.getServiceName();
         return LockGrpc.SERVICE_NAME.equals(service) || ElectionGrpc.SERVICE_NAME.equals(service)
-                ? CoordinationErrorMapper.toGrpcException(refusal)
-                : GrpcResponder.toStatusException(refusal);
+                ? CoordinationErrorMapper.toGrpcException(rejection)
+                : GrpcResponder.toStatusException(rejection);
     }
 }

@@ -65,8 +65,8 @@ public final class AuthInterceptor implements ServerInterceptor {
             EtcdError.INVALID_AUTH_TOKEN, EtcdError.PERMISSION_DENIED, EtcdError.USER_EMPTY, EtcdError.USER_NOT_FOUND);
 
     /** A service that answers a refused request inside its stream, which stays open. */
-    interface RefusalListener {
-        void onRefused(EtcdError error);
+    interface RejectionListener {
+        void onRejected(EtcdError error);
     }
 
     private final MemberContext member;
@@ -135,7 +135,7 @@ public final class AuthInterceptor implements ServerInterceptor {
         AuthorizedCall<Q, A> authorized = new AuthorizedCall<>(charged, member, rules, credentials, audit, usage);
         charged.evictableBy(() -> authorized.end(EVICTED, new Metadata()));
         if (!charged.tryAdmit(headers) && !(tenant.isAnonymous() && isFree(authorized, http2))) {
-            authorized.refuse(authorized.overdrawn());
+            authorized.reject(authorized.overdrawn());
             return new ServerCall.Listener<>() {};
         }
         if (http2 != null) {
@@ -209,12 +209,12 @@ public final class AuthInterceptor implements ServerInterceptor {
                 // Refusing a batch would end the calls of earlier ones, so the stream charges for it, and declines its
                 // calls.
                 if (call.rpc() != Rpc.MULTIPLEX && !call.charged().tryHoldRequest(retainedBytes(request))) {
-                    call.refuse(call.overdrawn());
+                    call.reject(call.overdrawn());
                     return;
                 }
-                Optional<RequestRejectedException> refusal = call.authorize(request);
-                if (refusal.isEmpty() || !LAG_ERRORS.contains(refusal.get().error()) || !catchUp(request)) {
-                    deliver(request, refusal);
+                Optional<RequestRejectedException> rejection = call.authorize(request);
+                if (rejection.isEmpty() || !LAG_ERRORS.contains(rejection.get().error()) || !catchUp(request)) {
+                    deliver(request, rejection);
                 }
             });
         }
@@ -262,24 +262,25 @@ public final class AuthInterceptor implements ServerInterceptor {
             }
         }
 
-        private void deliver(Q request, Optional<RequestRejectedException> refusal) {
+        private void deliver(Q request, Optional<RequestRejectedException> rejection) {
             if (isCancelled || call.isEnded()) {
                 return;
             }
             // The login may have been applied during the check, and quotas go by the tenant.
             identifyAgain();
-            call.countRequest(request, refusal.isEmpty());
-            Optional<Status> ofCopy = refusal.filter(denied -> denied.error() == EtcdError.PERMISSION_DENIED)
+            call.countRequest(request, rejection.isEmpty());
+            Optional<Status> ofCopy = rejection
+                    .filter(denied -> denied.error() == EtcdError.PERMISSION_DENIED)
                     .flatMap(denied -> CopyGuard.explain(member, call.rpc(), request));
             if (ofCopy.isPresent()) {
                 call.end(ofCopy.get(), new Metadata());
-            } else if (refusal.isEmpty()) {
+            } else if (rejection.isEmpty()) {
                 service.onMessage(request);
-            } else if (service instanceof RefusalListener stream) {
-                call.auditWatch(refusal.get().error().toStatus());
-                stream.onRefused(refusal.get().error());
+            } else if (service instanceof RejectionListener stream) {
+                call.auditWatch(rejection.get().error().toStatus());
+                stream.onRejected(rejection.get().error());
             } else {
-                call.refuse(refusal.get());
+                call.reject(rejection.get());
             }
         }
 

@@ -102,8 +102,8 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
                 rules.check(rpc, request, authorizer);
             }
             isAllowed = true;
-        } catch (RequestRejectedException refusal) {
-            return Optional.of(refusal);
+        } catch (RequestRejectedException rejection) {
+            return Optional.of(rejection);
         } finally {
             if (audit != null) {
                 audit.onRequest(rpc, request, authorizer, isAllowed);
@@ -168,8 +168,8 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
             if (isServing && message instanceof Message response && !tryHold(response)) {
                 throw overdrawn();
             }
-        } catch (RequestRejectedException refusal) {
-            refuse(refusal);
+        } catch (RequestRejectedException rejection) {
+            reject(rejection);
         }
         if (audit != null) {
             audit.onResponse(message);
@@ -226,8 +226,8 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         }
     }
 
-    void refuse(RequestRejectedException refusal) {
-        StatusRuntimeException error = AccessRules.toStatus(getMethodDescriptor(), refusal);
+    void reject(RequestRejectedException rejection) {
+        StatusRuntimeException error = AccessRules.toStatus(getMethodDescriptor(), rejection);
         end(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
     }
 

@@ -58,7 +58,7 @@ final class CallUsage implements Rpc.Footprint {
         if (message instanceof WatchCall.WatchResponseMessage watch
                 && watch.message().isCanceled()
                 && watch.message().cancelReason().startsWith(ErrorExplanation.QUOTA_EXCEEDED)) {
-            sums.set(Measure.REFUSED, 1);
+            sums.set(Measure.REJECTED, 1);
             count();
         } else if (!isUnary && sums.get(Measure.BYTES_READ) >= MAX_UNCOUNTED_BYTES) {
             count();
@@ -67,7 +67,7 @@ final class CallUsage implements Rpc.Footprint {
 
     synchronized void onClose(Status status) {
         if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
-            sums.set(Measure.REFUSED, 1);
+            sums.set(Measure.REJECTED, 1);
             isCounted = false;
         }
     }
@@ -80,8 +80,8 @@ final class CallUsage implements Rpc.Footprint {
         if (request != null) {
             rpc.visit(request, this);
         }
-        if (sums.get(Measure.REFUSED) > 0) {
-            meter.onRefusal();
+        if (sums.get(Measure.REJECTED) > 0) {
+            meter.onRejection();
         }
         meter.count(this::addTo);
         sums = new Usage();

@@ -24,7 +24,7 @@ public final class ClientMetadataInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        EtcdError rejection = refusal(headers);
+        EtcdError rejection = rejection(headers);
         if (rejection == null) {
             return next.startCall(call, headers);
         }
@@ -32,7 +32,7 @@ public final class ClientMetadataInterceptor implements ServerInterceptor {
         return new ServerCall.Listener<>() {};
     }
 
-    private @Nullable EtcdError refusal(Metadata headers) {
+    private @Nullable EtcdError rejection(Metadata headers) {
         byte[] version = headers.get(API_VERSION);
         if (version != null && !Utf8.isWellFormed(version)) {
             return EtcdError.INVALID_CLIENT_API_VERSION;

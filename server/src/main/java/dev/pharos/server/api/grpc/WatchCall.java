@@ -97,7 +97,7 @@ final class WatchCall implements WatchSink {
     }
 
     private final class RequestListener extends ServerCall.Listener<WatchRequest>
-            implements AuthInterceptor.RefusalListener {
+            implements AuthInterceptor.RejectionListener {
         @Override
         public void onMessage(WatchRequest request) {
             submit(opened -> switch (request.getRequestUnionCase()) {
@@ -109,7 +109,7 @@ final class WatchCall implements WatchSink {
         }
 
         @Override
-        public void onRefused(EtcdError error) {
+        public void onRejected(EtcdError error) {
             submit(opened -> opened.reject(GoStatusText.of(error.toStatus())));
         }
 

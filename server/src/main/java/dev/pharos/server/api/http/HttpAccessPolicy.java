@@ -46,26 +46,26 @@ public record HttpAccessPolicy(
     /** Returns a handler for a port that only programs call, such as that for peers. No other site may. */
     public static RequestHandler forPrograms(Set<String> ownHosts, RequestHandler next) {
         HttpAccessPolicy policy = new HttpAccessPolicy(Set.of(), ownHosts, Set.of(), session -> false);
-        return exchange -> policy.refuseHost(exchange) || policy.refuseOrigin(exchange)
+        return exchange -> policy.rejectHost(exchange) || policy.rejectOrigin(exchange)
                 ? ExchangeListener.IGNORING
                 : next.handle(exchange);
     }
 
     /** Responds with an error if the request has a host name that it may not use, and returns whether it did. */
-    boolean refuseHost(HttpServerExchange exchange) {
+    boolean rejectHost(HttpServerExchange exchange) {
         String host = exchange.head().host();
         boolean isAllowed = hosts.isEmpty()
                 ? host.isEmpty() || ownHosts.contains(ALL) || !exchange.isFromLoopbackListener() || isOwn(host)
                 : hosts.contains(ALL) || hosts.contains(host);
-        return !isAllowed && refuseWithoutTls(exchange);
+        return !isAllowed && rejectWithoutTls(exchange);
     }
 
     /** The same for the console, which answers only under the member's own names, on every listener. */
-    boolean refuseForeignHost(HttpServerExchange exchange) {
-        return !isOwn(exchange.head().host()) && refuseWithoutTls(exchange);
+    boolean rejectForeignHost(HttpServerExchange exchange) {
+        return !isOwn(exchange.head().host()) && rejectWithoutTls(exchange);
     }
 
-    private boolean refuseWithoutTls(HttpServerExchange exchange) {
+    private boolean rejectWithoutTls(HttpServerExchange exchange) {
         if (exchange.tlsSession().isPresent()) {
             return false;
         }
@@ -89,7 +89,7 @@ public record HttpAccessPolicy(
     }
 
     /** Responds with an error if the request comes from a page that may not call, and returns whether it did. */
-    boolean refuseOrigin(HttpServerExchange exchange) {
+    boolean rejectOrigin(HttpServerExchange exchange) {
         RequestHead head = exchange.head();
         Optional<String> origin = head.header("Origin");
         boolean isAllowed = origins.contains(ALL)

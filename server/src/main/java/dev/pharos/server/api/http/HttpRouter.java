@@ -121,16 +121,16 @@ public final class HttpRouter implements RequestHandler {
 
     @Override
     public ExchangeListener handle(HttpServerExchange exchange) {
-        if (access.refuseHost(exchange)) {
+        if (access.rejectHost(exchange)) {
             return ExchangeListener.IGNORING;
         }
         // The console keeps all other origins out by itself, also behind a proxy, and whatever --cors says.
         if (console.isPresent() && isForConsole(exchange.head())) {
-            return !exchange.head().path().equals(PROMETHEUS) && access.refuseForeignHost(exchange)
+            return !exchange.head().path().equals(PROMETHEUS) && access.rejectForeignHost(exchange)
                     ? ExchangeListener.IGNORING
                     : console.get().handle(exchange);
         }
-        if (access.refuseOrigin(exchange)) {
+        if (access.rejectOrigin(exchange)) {
             return ExchangeListener.IGNORING;
         }
         access.addCorsHeaders(exchange);

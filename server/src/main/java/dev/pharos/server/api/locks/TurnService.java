@@ -36,11 +36,11 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
     @Override
     public void awaitTurn(TurnRequest request, StreamObserver<TurnResponse> call) {
         if (request.getCreateRevision() < FIRST_REVISION) {
-            refuse(call, "no key has the create revision " + request.getCreateRevision());
+            reject(call, "no key has the create revision " + request.getCreateRevision());
             return;
         }
         if (request.getPartsCount() > MAX_PARTS) {
-            refuse(call, "a queue has at most " + MAX_PARTS + " parts");
+            reject(call, "a queue has at most " + MAX_PARTS + " parts");
             return;
         }
         QueueMembership queue = new QueueMembership(
@@ -60,13 +60,13 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
                 || request.getKeysCount() == 0
                 || request.getKeysCount() > MAX_KEYS
                 || request.getKeysList().contains(ByteString.EMPTY)) {
-            refuse(call, "a release needs one or two keys, and their create revision");
+            reject(call, "a release needs one or two keys, and their create revision");
             return;
         }
         CancellableResult.of(clientFactory.get().release(request)).respondTo(call, TurnService::toStatus);
     }
 
-    private static void refuse(StreamObserver<?> call, String reason) {
+    private static void reject(StreamObserver<?> call, String reason) {
         call.onError(Status.INVALID_ARGUMENT.withDescription(reason).asRuntimeException());
     }
 

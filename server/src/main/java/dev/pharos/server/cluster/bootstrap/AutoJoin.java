@@ -232,9 +232,9 @@ public final class AutoJoin {
             callVoter(state.members().values(), voter -> call(voter, cluster -> cluster.memberPromote(request)))
                     .ifPresent(promoted ->
                             log.info("auto-join: this member now votes").write());
-        } catch (ClusterDiscoveryException refused) {
+        } catch (ClusterDiscoveryException rejected) {
             // Authentication may just have been enabled, or the password may be corrected in the cluster.
-            report(String.valueOf(refused.getMessage()));
+            report(String.valueOf(rejected.getMessage()));
         }
     }
 

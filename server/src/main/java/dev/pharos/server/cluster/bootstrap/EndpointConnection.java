@@ -104,9 +104,9 @@ final class EndpointConnection implements AutoCloseable {
                             .build())
                     .getToken();
             headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
-        } catch (StatusRuntimeException refused) {
-            if (!EtcdError.in(refused).equals(Optional.of(EtcdError.AUTH_NOT_ENABLED))) {
-                throw refused;
+        } catch (StatusRuntimeException rejected) {
+            if (!EtcdError.in(rejected).equals(Optional.of(EtcdError.AUTH_NOT_ENABLED))) {
+                throw rejected;
             }
         }
         return headers;

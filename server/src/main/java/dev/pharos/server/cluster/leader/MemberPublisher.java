@@ -103,8 +103,8 @@ public final class MemberPublisher {
             step.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             return true;
         } catch (ExecutionException | TimeoutException retried) {
-            if (retried.getCause() instanceof RequestRejectedException refusal
-                    && refusal.error() == EtcdError.STOPPED) {
+            if (retried.getCause() instanceof RequestRejectedException rejection
+                    && rejection.error() == EtcdError.STOPPED) {
                 throw new ServerStartException("the member has stopped before it could join its cluster", retried);
             }
             return false;

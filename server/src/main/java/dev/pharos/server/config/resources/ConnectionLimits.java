@@ -22,7 +22,7 @@ public final class ConnectionLimits {
         int perAddress = options.options().service().limits().maxConnectionsPerAddress();
         this.metrics = metrics;
         this.log = log;
-        this.clients = createLimit("clients", options.maxClientConnections(), perAddress, WhenFull.REFUSE)
+        this.clients = createLimit("clients", options.maxClientConnections(), perAddress, WhenFull.REJECT)
                 .chargedTo(options.memory().connections(), options.bytesPerConnection());
         this.peers = createLimit("peers", files.peers(), Integer.MAX_VALUE, WhenFull.EVICT_SILENT);
         this.monitoring = createLimit("monitoring", files.monitoring(), Integer.MAX_VALUE, WhenFull.EVICT_SILENT);
@@ -39,15 +39,15 @@ public final class ConnectionLimits {
         counts.limit().set(max);
         LogThrottle throttle = new LogThrottle();
         ConnectionLimit limit = new ConnectionLimit(max, maxPerAddress, whenFull, () -> {
-            counts.refused().increment();
-            long refused = throttle.eventsToLog();
-            if (refused > 0) {
+            counts.rejected().increment();
+            long rejected = throttle.eventsToLog();
+            if (rejected > 0) {
                 log.warn("refusing connections: too many are open, in total or from one address")
                         .with("from", source)
                         .with("open", counts.open().value())
                         .with("limit", max)
                         .with("limit-per-address", Math.min(max, maxPerAddress))
-                        .with("refused", refused)
+                        .with("rejected", rejected)
                         .write();
             }
         });

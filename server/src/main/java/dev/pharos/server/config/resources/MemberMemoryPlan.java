@@ -187,8 +187,8 @@ public final class MemberMemoryPlan {
     }
 
     /** Open calls with their requests, watchers and large responses. One tenant gets about a third of the heap. */
-    public FairBudget calls(Consumer<Tenant> onRefusal) {
-        return budget.share("calls", Math.max(heapShareOfCalls(), 10 * maxMessageBytes), onRefusal);
+    public FairBudget calls(Consumer<Tenant> onRejection) {
+        return budget.share("calls", Math.max(heapShareOfCalls(), 10 * maxMessageBytes), onRejection);
     }
 
     private long heapShareOfCalls() {
@@ -211,22 +211,22 @@ public final class MemberMemoryPlan {
     }
 
     /** Incomplete requests and TLS handshakes of all clients; enough for two of the largest requests. */
-    public ReceiveBudget incompleteRequests(LongConsumer onRefusal) {
+    public ReceiveBudget incompleteRequests(LongConsumer onRejection) {
         return new ReceiveBudget(
-                budget.share("incomplete-requests", Math.max(heapBytes / 6, 2 * maxMessageBytes)), onRefusal);
+                budget.share("incomplete-requests", Math.max(heapBytes / 6, 2 * maxMessageBytes)), onRejection);
     }
 
     /**
      * Incomplete messages of other members; enough for two of the largest. A Raft message contains a request that
      * another member has accepted, whose limit isn't known here, so its limit is what this member has memory for.
      */
-    public ReceiveLimits peerMessages(LongConsumer onRefusal) {
+    public ReceiveLimits peerMessages(LongConsumer onRejection) {
         long affordable = Math.min(MAX_PEER_MESSAGE_BYTES, heapBytes / 8);
         long largest = Math.max(Math.max(MIN_PEER_MESSAGE_BYTES, maxMessageBytes), affordable);
         // Clients must not be able to cause the eviction of a Raft message, so this reduces their pool instead.
         FairBudget memory = new FairBudget(2 * largest);
         budget.measure("peer-messages", 2 * largest, memory::usedBytes);
-        return new ReceiveLimits((int) largest, new ReceiveBudget(memory, onRefusal));
+        return new ReceiveLimits((int) largest, new ReceiveBudget(memory, onRejection));
     }
 
     /** Logins in progress, also those whose clients have given up: 10,000 from one address. */

@@ -131,7 +131,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
         account =
-                budget.open(ctx.channel(), () -> refuse(ctx, "503 Service Unavailable: too many incomplete requests"));
+                budget.open(ctx.channel(), () -> reject(ctx, "503 Service Unavailable: too many incomplete requests"));
     }
 
     private void onRead() {
@@ -163,7 +163,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
             cancelHeadDeadline();
         } else if (headDeadline == null) {
             headDeadline =
-                    ctx.executor().schedule(() -> refuse(ctx, "408 Request Timeout"), HEAD_SECONDS, TimeUnit.SECONDS);
+                    ctx.executor().schedule(() -> reject(ctx, "408 Request Timeout"), HEAD_SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -238,7 +238,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
 
     private void handleInput(ChannelHandlerContext ctx, HttpObject next) {
         if (next.decoderResult().isFailure()) {
-            refuseMalformed(ctx, next.decoderResult().cause());
+            rejectMalformed(ctx, next.decoderResult().cause());
         } else if (next instanceof HttpRequest request) {
             begin(ctx, request);
         } else if (next instanceof HttpContent content && exchange != null) {
@@ -249,12 +249,12 @@ public final class HttpConnection extends ChannelDuplexHandler {
 
     private void begin(ChannelHandlerContext ctx, HttpRequest request) {
         if (request.headers().size() > MAX_HEADERS) {
-            refuse(ctx, TOO_MANY_HEADERS);
+            reject(ctx, TOO_MANY_HEADERS);
             return;
         }
         Optional<String> error = HostHeader.error(request);
         if (error.isPresent()) {
-            refuse(ctx, error.get());
+            reject(ctx, error.get());
             return;
         }
         HttpServerExchange started = new HttpServerExchange(ctx, request, new ExchangeConnection(ctx));
@@ -305,18 +305,18 @@ public final class HttpConnection extends ChannelDuplexHandler {
         }
     }
 
-    private void refuseMalformed(ChannelHandlerContext ctx, Throwable cause) {
+    private void rejectMalformed(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof TooLongHttpHeaderException) {
-            refuse(ctx, TOO_MANY_HEADERS);
+            reject(ctx, TOO_MANY_HEADERS);
         } else if (cause instanceof TooLongHttpLineException) {
-            refuse(ctx, "414 Request-URI Too Long");
+            reject(ctx, "414 Request-URI Too Long");
         } else {
-            refuse(ctx, "400 Bad Request");
+            reject(ctx, "400 Bad Request");
         }
     }
 
     /** Sends an error response and closes the connection, because the rest of the input can't be interpreted. */
-    private void refuse(ChannelHandlerContext ctx, String text) {
+    private void reject(ChannelHandlerContext ctx, String text) {
         if (lingering) {
             return;
         }
@@ -326,12 +326,12 @@ public final class HttpConnection extends ChannelDuplexHandler {
             broken.reportDisconnect();
         }
         if (broken == null || !broken.hasBegun()) {
-            detach(ctx.write(refusal(text)));
+            detach(ctx.write(rejection(text)));
         }
         linger(ctx);
     }
 
-    private static DefaultFullHttpResponse refusal(String text) {
+    private static DefaultFullHttpResponse rejection(String text) {
         int status = Integer.parseInt(text.substring(0, 3));
         DefaultFullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,

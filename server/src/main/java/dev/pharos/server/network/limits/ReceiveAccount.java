@@ -12,20 +12,20 @@ public final class ReceiveAccount {
     private final ReceiveBudget budget;
     private final Supplier<Tenant> tenant;
     private final Executor loop;
-    private final Runnable refuse;
+    private final Runnable reject;
     private final Account memory;
 
     /** Written by the event loop, read by the thread that frees memory. */
     private volatile long held;
 
     /** Set by the thread that frees memory, reset by the event loop when the connection has dropped its data. */
-    private final AtomicBoolean refused = new AtomicBoolean();
+    private final AtomicBoolean rejected = new AtomicBoolean();
 
-    ReceiveAccount(ReceiveBudget budget, Supplier<Tenant> tenant, Executor loop, Runnable refuse) {
+    ReceiveAccount(ReceiveBudget budget, Supplier<Tenant> tenant, Executor loop, Runnable reject) {
         this.tenant = tenant;
         this.budget = budget;
         this.loop = loop;
-        this.refuse = refuse;
+        this.reject = reject;
         this.memory = budget.memory().open(tenant.get()).evictableBy(this::evict);
     }
 
@@ -42,10 +42,10 @@ public final class ReceiveAccount {
         }
         if (counted == 0) {
             if (before != 0) {
-                refused.set(false);
+                rejected.set(false);
             }
-        } else if (refused.get()) {
-            refuse.run();
+        } else if (rejected.get()) {
+            reject.run();
         }
     }
 
@@ -66,9 +66,9 @@ public final class ReceiveAccount {
 
     /** Asks the event loop to drop the buffered data. Thread-safe. */
     private void evict() {
-        if (refused.compareAndSet(false, true)) {
+        if (rejected.compareAndSet(false, true)) {
             try {
-                budget.onRefusal().accept(held);
+                budget.onRejection().accept(held);
                 loop.execute(this::dropIfStillHeld);
             } catch (RejectedExecutionException closing) {
                 // The connection closes with its event loop.
@@ -79,9 +79,9 @@ public final class ReceiveAccount {
     /** The connection may have dropped its data in the meantime. */
     private void dropIfStillHeld() {
         if (held == 0) {
-            refused.set(false);
-        } else if (refused.get()) {
-            refuse.run();
+            rejected.set(false);
+        } else if (rejected.get()) {
+            reject.run();
         }
     }
 }

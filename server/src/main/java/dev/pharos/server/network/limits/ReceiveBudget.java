@@ -11,9 +11,9 @@ import java.util.function.LongConsumer;
  * budget evicts instead of rejecting: when it is exceeded, the largest connections of the tenants that buffer the most
  * drop their data. Connections with little data are neither counted nor evicted. Thread-safe.
  *
- * @param onRefusal receives the buffered bytes of each evicted connection; called on any thread, must not block
+ * @param onRejection receives the buffered bytes of each evicted connection; called on any thread, must not block
  */
-public record ReceiveBudget(FairBudget memory, LongConsumer onRefusal) {
+public record ReceiveBudget(FairBudget memory, LongConsumer onRejection) {
     /** Up to this size, buffered data isn't counted. Most requests arrive in one piece and never reach it. */
     public static final int UNCOUNTED_BYTES = 4 * 1024;
 
@@ -26,15 +26,15 @@ public record ReceiveBudget(FairBudget memory, LongConsumer onRefusal) {
      * Creates the account of one connection.
      *
      * @param loop the event loop of the connection
-     * @param refuse drops the buffered data and reports that with {@link ReceiveAccount#setHeldBytes}; runs on the loop
+     * @param reject drops the buffered data and reports that with {@link ReceiveAccount#setHeldBytes}; runs on the loop
      */
-    public ReceiveAccount open(Tenant tenant, Executor loop, Runnable refuse) {
-        return new ReceiveAccount(this, () -> tenant, loop, refuse);
+    public ReceiveAccount open(Tenant tenant, Executor loop, Runnable reject) {
+        return new ReceiveAccount(this, () -> tenant, loop, reject);
     }
 
     /** Creates the account of a connection whose tenant may become known later. */
-    public ReceiveAccount open(Channel connection, Runnable refuse) {
-        return new ReceiveAccount(this, ConnectionActivity.of(connection)::tenant, connection.eventLoop(), refuse);
+    public ReceiveAccount open(Channel connection, Runnable reject) {
+        return new ReceiveAccount(this, ConnectionActivity.of(connection)::tenant, connection.eventLoop(), reject);
     }
 
     /** The number of bytes that are counted now. */

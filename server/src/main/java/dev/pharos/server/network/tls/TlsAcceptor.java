@@ -37,7 +37,7 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
 
     /** Whether the same port also serves clients without TLS. */
     public enum Plaintext {
-        REFUSED,
+        REJECTED,
         ACCEPTED
     }
 
@@ -84,7 +84,7 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
                 ctx.pipeline()
                         .addAfter(ctx.name(), null, new DecryptedInputHandler(tls))
                         .addAfter(ctx.name(), null, tls);
-            } else if (plaintext == Plaintext.REFUSED) {
+            } else if (plaintext == Plaintext.REJECTED) {
                 bytes.release();
                 context.reportRejection(
                         ctx.channel(), "tls: first record does not look like a TLS handshake; use https://");

@@ -416,24 +416,24 @@ public final class TlsContext implements AutoCloseable {
                             "serial " + leaf.getSerialNumber().toString(16) + " is revoked");
                 }
                 checkAllowedNames(leaf, options.callers());
-            } catch (CertificateException refused) {
+            } catch (CertificateException rejected) {
                 throw new CertificateException(
                         "certificate \"" + leaf.getSubjectX500Principal() + "\" from \"" + leaf.getIssuerX500Principal()
-                                + "\": " + explain(refused),
-                        refused);
+                                + "\": " + explain(rejected),
+                        rejected);
             }
         }
 
-        private String explain(CertificateException refused) {
-            if (refused instanceof CertificateExpiredException) {
-                return "it has expired (" + refused.getMessage() + ")";
+        private String explain(CertificateException rejected) {
+            if (rejected instanceof CertificateExpiredException) {
+                return "it has expired (" + rejected.getMessage() + ")";
             }
-            if (refused instanceof CertificateNotYetValidException) {
-                return "it is not valid yet (" + refused.getMessage() + ")";
+            if (rejected instanceof CertificateNotYetValidException) {
+                return "it is not valid yet (" + rejected.getMessage() + ")";
             }
-            return refused.getCause() instanceof CertPathBuilderException
+            return rejected.getCause() instanceof CertPathBuilderException
                     ? "it is not signed by a CA in " + options.caFile().orElse("the JVM's trust store")
-                    : String.valueOf(refused.getMessage());
+                    : String.valueOf(rejected.getMessage());
         }
 
         private static void checkAllowedNames(X509Certificate leaf, TlsCallers allowed) throws CertificateException {

@@ -48,8 +48,8 @@ public interface MemberHealthSource {
             try {
                 return read.get()
                         .handle((any, failure) -> Optional.ofNullable(failure).map(HealthCheckErrors::text));
-            } catch (RuntimeException refused) {
-                return CompletableFuture.completedFuture(Optional.of(text(refused)));
+            } catch (RuntimeException rejected) {
+                return CompletableFuture.completedFuture(Optional.of(text(rejected)));
             }
         }
 

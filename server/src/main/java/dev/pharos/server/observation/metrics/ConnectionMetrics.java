@@ -6,13 +6,13 @@ public final class ConnectionMetrics extends MetricRegistry {
             gauges("pharos_connections", "Open connections, by the kind of the remote side.", "from");
     private final LabelledMetric<Gauge> limits =
             gauges("pharos_connections_limit", "Limit of open connections.", "from");
-    private final LabelledMetric<Counter> refused =
-            counters("pharos_connections_refused_total", "Connections refused because of the limit.", "from");
+    private final LabelledMetric<Counter> rejected =
+            counters("pharos_connections_rejected_total", "Connections refused because of the limit.", "from");
 
     /** The metrics of the connections from one kind of peer, such as clients. */
-    public record ConnectionCounts(Gauge open, Gauge limit, Counter refused) {}
+    public record ConnectionCounts(Gauge open, Gauge limit, Counter rejected) {}
 
     public ConnectionCounts from(String from) {
-        return new ConnectionCounts(open.with(from), limits.with(from), refused.with(from));
+        return new ConnectionCounts(open.with(from), limits.with(from), rejected.with(from));
     }
 }

@@ -13,10 +13,10 @@ public final class SecurityMetrics extends MetricRegistry {
             counters("pharos_tls_rejected_connections_total", "Failed handshakes and revoked connections.", "for");
     public final LabelledMetric<Counter> lostAuditRecords =
             counters("pharos_audit_records_lost_total", "Audit records that were not written.", "file");
-    public final Counter shareRefusals =
-            counter("pharos_share_refusals_total", "Calls, watches and responses that their tenant had no memory for.");
-    public final Counter refusals =
-            counter("pharos_refusals_total", "Calls and watches refused by a quota, or for lack of space.");
+    public final Counter shareRejections = counter(
+            "pharos_share_rejections_total", "Calls, watches and responses that their tenant had no memory for.");
+    public final Counter rejections =
+            counter("pharos_rejections_total", "Calls and watches refused by a quota, or for lack of space.");
     public final LabelledMetric<Gauge> topTenants = gauges(
             "pharos_top_tenants",
             "The three users or addresses with the highest value of a measure on this member.",

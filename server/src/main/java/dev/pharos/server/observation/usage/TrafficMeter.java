@@ -44,11 +44,11 @@ public final class TrafficMeter {
     @GuardedBy("this")
     private final Periods hour;
 
-    private final Runnable onRefusal;
+    private final Runnable onRejection;
 
-    /** @param onRefusal counts a refused call for the metrics */
-    public TrafficMeter(long nowNanos, Runnable onRefusal) {
-        this.onRefusal = onRefusal;
+    /** @param onRejection counts a refused call for the metrics */
+    public TrafficMeter(long nowNanos, Runnable onRejection) {
+        this.onRejection = onRejection;
         this.minute = new Periods(Window.MINUTE, nowNanos);
         this.hour = new Periods(Window.HOUR, nowNanos);
     }
@@ -58,8 +58,8 @@ public final class TrafficMeter {
         stripes[(int) (Thread.currentThread().getId() % stripes.length)].count(counting);
     }
 
-    public void onRefusal() {
-        onRefusal.run();
+    public void onRejection() {
+        onRejection.run();
     }
 
     /** Ends the periods that are over. Call it about once a second. */

@@ -29,7 +29,7 @@ public final class UsageTable {
         WRITES,
         BYTES_WRITTEN,
         BYTES_READ,
-        REFUSED,
+        REJECTED,
         WATCHES,
         LEASES,
         UNUSED_LEASES,

@@ -17,16 +17,16 @@ public final class OverloadLog {
     private OverloadLog() {}
 
     /** Counts what tenants have no memory for, and logs it now and then. */
-    public static Consumer<Tenant> overdrafts(ServerLog log, Counter refusals) {
+    public static Consumer<Tenant> overdrafts(ServerLog log, Counter rejections) {
         LogThrottle throttle = new LogThrottle();
         return tenant -> {
-            refusals.increment();
+            rejections.increment();
             long count = throttle.eventsToLog();
             if (count > 0) {
                 log.warn("a tenant has used up its share of the memory for calls, watches and responses;"
                                 + " it must end some, or PHAROS_HEAP must grow")
                         .with("tenant", tenant.toString())
-                        .with("refusals", count)
+                        .with("rejections", count)
                         .write();
             }
         };

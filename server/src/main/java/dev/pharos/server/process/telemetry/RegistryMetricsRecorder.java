@@ -130,7 +130,7 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
                 "bytes_written_1h", byTenant(hour, Measure.BYTES_WRITTEN),
                 "writes_1m", byTenant(minute, Measure.WRITES),
                 "writes_1h", byTenant(hour, Measure.WRITES),
-                "refused_1m", byTenant(minute, Measure.REFUSED),
+                "rejected_1m", byTenant(minute, Measure.REJECTED),
                 "leases_without_keys", unusedLeases);
         all.security()
                 .topTenants

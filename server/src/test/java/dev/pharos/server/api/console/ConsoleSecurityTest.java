@@ -149,10 +149,10 @@ class ConsoleSecurityTest {
     }
 
     @Test
-    void prometheus_is_refused_instead_of_getting_a_part_of_the_instances() {
-        HttpResponse<String> refused = anonymous.as("ada").get("/sd/prometheus?folder=hidden");
-        assertThat(refused.statusCode()).isEqualTo(403);
-        assertThat(refused.body()).contains("may not read [hidden/");
+    void prometheus_is_rejected_instead_of_getting_a_part_of_the_instances() {
+        HttpResponse<String> rejected = anonymous.as("ada").get("/sd/prometheus?folder=hidden");
+        assertThat(rejected.statusCode()).isEqualTo(403);
+        assertThat(rejected.body()).contains("may not read [hidden/");
         assertThat(anonymous.as("ada").get("/sd/prometheus?folder=open").statusCode())
                 .isEqualTo(200);
     }

@@ -106,7 +106,7 @@ class JsonGatewayTest {
         return "POST " + path + " HTTP/1.1\r\nHost: x\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
     }
 
-    private void assertRefused(HttpResponse<String> response, int status, int code, String text) {
+    private void assertRejected(HttpResponse<String> response, int status, int code, String text) {
         assertThat(response.body()).isEqualTo("{\"code\":" + code + ",\"message\":\"" + text + "\"}");
         assertThat(response.statusCode()).isEqualTo(status);
         assertThat(response.headers().firstValue("Content-Type")).contains("application/json");
@@ -151,25 +151,25 @@ class JsonGatewayTest {
 
     @Test
     void errors_are_json_with_the_http_status_of_their_code() throws Exception {
-        assertRefused(server.post("/v3/kv/put", "{}"), 400, 3, "etcdserver: key is not provided");
-        assertRefused(server.post("/v3/kv/txn", "{}"), 501, 12, "Method etcdserverpb.KV/Txn is unimplemented");
-        assertRefused(server.post("/v3/no/such", "{}"), 404, 5, "Not Found");
-        assertRefused(server.get("/v3/no/such"), 404, 5, "Not Found");
-        assertRefused(server.get("/v3/kv/range"), 501, 12, "Method Not Allowed");
-        assertRefused(server.get("/v3/watch"), 501, 12, "Method Not Allowed");
+        assertRejected(server.post("/v3/kv/put", "{}"), 400, 3, "etcdserver: key is not provided");
+        assertRejected(server.post("/v3/kv/txn", "{}"), 501, 12, "Method etcdserverpb.KV/Txn is unimplemented");
+        assertRejected(server.post("/v3/no/such", "{}"), 404, 5, "Not Found");
+        assertRejected(server.get("/v3/no/such"), 404, 5, "Not Found");
+        assertRejected(server.get("/v3/kv/range"), 501, 12, "Method Not Allowed");
+        assertRejected(server.get("/v3/watch"), 501, 12, "Method Not Allowed");
     }
 
     @Test
-    void malformed_requests_are_refused() throws Exception {
-        assertRefused(server.post("/v3/kv/range", "{\"key\":\"Zm9v\""), 400, 3, "unexpected EOF");
-        assertRefused(
+    void malformed_requests_are_rejected() throws Exception {
+        assertRejected(server.post("/v3/kv/range", "{\"key\":\"Zm9v\""), 400, 3, "unexpected EOF");
+        assertRejected(
                 server.post("/v3/kv/range", "not json"),
                 400,
                 3,
                 "invalid character 'n' looking for beginning of object");
-        assertRefused(
+        assertRejected(
                 server.post("/v3/kv/range", "{\"key\":1}"), 400, 3, "proto: invalid value for bytes field key: number");
-        assertRefused(
+        assertRejected(
                 server.post("/v3/maintenance/snapshot", "[]"),
                 400,
                 3,
@@ -178,11 +178,11 @@ class JsonGatewayTest {
     }
 
     @Test
-    void a_request_over_the_limit_is_refused() throws Exception {
+    void a_request_over_the_limit_is_rejected() throws Exception {
         String value = Base64.getEncoder().encodeToString(new byte[FakeServer.MAX_MESSAGE_BYTES]);
         HttpResponse<String> slightlyTooLarge =
                 server.post("/v3/kv/put", "{\"key\":\"Zm9v\",\"value\":\"" + value + "\"}");
-        assertRefused(slightlyTooLarge, 429, 8, "grpc: received message larger than max (2097162 vs. 2097152)");
+        assertRejected(slightlyTooLarge, 429, 8, "grpc: received message larger than max (2097162 vs. 2097152)");
         String fits = Base64.getEncoder().encodeToString(new byte[FakeServer.MAX_MESSAGE_BYTES - 100]);
         assertThat(server.post("/v3/kv/put", "{\"key\":\"Zm9v\",\"value\":\"" + fits + "\"}")
                         .statusCode())
@@ -213,7 +213,7 @@ class JsonGatewayTest {
         HttpResponse<String> response = server.send(server.request("/v3/kv/range")
                 .POST(HttpRequest.BodyPublishers.ofString("{}"))
                 .header("Authorization", "bad"));
-        assertRefused(response, 401, 16, "etcdserver: invalid auth token");
+        assertRejected(response, 401, 16, "etcdserver: invalid auth token");
         assertThat(response.headers().firstValue("WWW-Authenticate")).contains("etcdserver: invalid auth token");
     }
 
@@ -395,7 +395,7 @@ class JsonGatewayTest {
     }
 
     @Test
-    void a_websocket_without_a_key_is_refused() throws Exception {
+    void a_websocket_without_a_key_is_rejected() throws Exception {
         String request = "GET /v3/watch HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n";
         String key = "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
         for (String headers : List.of("", "Sec-WebSocket-Version: 13\r\n", "Sec-WebSocket-Version: 12\r\n" + key)) {

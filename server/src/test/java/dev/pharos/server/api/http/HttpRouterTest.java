@@ -233,7 +233,7 @@ class HttpRouterTest {
     }
 
     @Test
-    void by_default_other_sites_and_foreign_host_names_are_refused_on_every_port() throws Exception {
+    void by_default_other_sites_and_foreign_host_names_are_rejected_on_every_port() throws Exception {
         Monitoring monitoring = monitoring(out -> {});
         for (RequestHandler router : List.of(
                 HttpRouter.forClients(monitoring, Optional.empty(), policy(Set.of(), Set.of())),

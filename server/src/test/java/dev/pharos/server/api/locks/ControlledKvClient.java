@@ -137,8 +137,8 @@ final class ControlledKvClient implements LocalKvClient {
                 }
                 T response = request.get();
                 responses.add(() -> future.complete(response));
-            } catch (RuntimeException refused) {
-                responses.add(() -> future.completeExceptionally(refused));
+            } catch (RuntimeException rejected) {
+                responses.add(() -> future.completeExceptionally(rejected));
             }
         });
         if (prompt) {

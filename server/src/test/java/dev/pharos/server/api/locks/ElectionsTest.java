@@ -80,7 +80,7 @@ class ElectionsTest {
         CancellableResult<CampaignResponse> second = campaign(2, "b");
         store.runAll();
         pairs.expire(2);
-        refused(EtcdError.LOCK_SESSION_EXPIRED, second.outcome());
+        rejected(EtcdError.LOCK_SESSION_EXPIRED, second.outcome());
     }
 
     @Test
@@ -108,9 +108,9 @@ class ElectionsTest {
     void a_former_leader_can_not_proclaim() {
         LeaderKey leader = elected(1, "a").getLeader();
         pairs.delete("chair/1");
-        refused(EtcdError.ELECTION_NOT_LEADER, proclaim(leader, "b"));
+        rejected(EtcdError.ELECTION_NOT_LEADER, proclaim(leader, "b"));
         elected(1, "c");
-        refused(EtcdError.ELECTION_NOT_LEADER, proclaim(leader, "b"));
+        rejected(EtcdError.ELECTION_NOT_LEADER, proclaim(leader, "b"));
         assertThat(value("chair/1")).isEqualTo("c");
     }
 
@@ -127,20 +127,21 @@ class ElectionsTest {
 
     @Test
     void proclaim_and_resign_require_a_leader_field() {
-        refused(EtcdError.LEADER_FIELD_MISSING, ElectionService.proclaim(store, ProclaimRequest.getDefaultInstance()));
-        refused(EtcdError.LEADER_FIELD_MISSING, ElectionService.resign(store, ResignRequest.getDefaultInstance()));
+        rejected(EtcdError.LEADER_FIELD_MISSING, ElectionService.proclaim(store, ProclaimRequest.getDefaultInstance()));
+        rejected(EtcdError.LEADER_FIELD_MISSING, ElectionService.resign(store, ResignRequest.getDefaultInstance()));
     }
 
     @Test
     void a_leader_field_without_a_key_is_rejected() {
-        refused(EtcdError.EMPTY_KEY, proclaim(LeaderKey.newBuilder().setLease(1).build(), "b"));
+        rejected(
+                EtcdError.EMPTY_KEY, proclaim(LeaderKey.newBuilder().setLease(1).build(), "b"));
     }
 
     @Test
     void the_leader_is_the_oldest_key() {
         LeaderRequest request =
                 LeaderRequest.newBuilder().setName(bytes("chair")).build();
-        refused(EtcdError.ELECTION_NO_LEADER, ElectionService.leader(store, request));
+        rejected(EtcdError.ELECTION_NO_LEADER, ElectionService.leader(store, request));
         elected(2, "b");
         campaign(1, "a");
         store.runAll();
@@ -183,7 +184,7 @@ class ElectionsTest {
         return future.join();
     }
 
-    private void refused(EtcdError error, CompletionStage<?> stage) {
+    private void rejected(EtcdError error, CompletionStage<?> stage) {
         store.runAll();
         assertThat(stage.handle((response, reason) -> CoordinationErrorMapper.toGrpcException(reason))
                         .toCompletableFuture())

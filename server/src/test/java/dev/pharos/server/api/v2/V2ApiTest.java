@@ -124,7 +124,7 @@ class V2ApiTest {
     }
 
     @Test
-    void requests_beyond_the_limits_are_refused_and_no_path_leaves_the_keys() throws Exception {
+    void requests_beyond_the_limits_are_rejected_and_no_path_leaves_the_keys() throws Exception {
         V2Client v2 = start(1, "--max-request-bytes=10000");
 
         assertThat(v2.put("/keys/k", "value=" + "v".repeat(11_000)).body()).contains("request is too large");
@@ -139,7 +139,7 @@ class V2ApiTest {
     }
 
     @Test
-    void a_full_tree_refuses_new_values_but_not_deletes_and_refreshes() throws Exception {
+    void a_full_tree_rejects_new_values_but_not_deletes_and_refreshes() throws Exception {
         V2Client v2 = start(1, "--quota-backend-bytes=1000000");
         v2.put("/keys/session", "ttl=500").ok();
         Random random = new Random(1);

@@ -4,9 +4,9 @@ package dev.pharos.server.chaos.network;
  * The network condition from one member to another one.
  *
  * @param maxDelayMillis the maximum delay of data; the minimum is half of it
- * @param refusedPercent how many of the new connections are refused
+ * @param rejectedPercent how many of the new connections are refused
  */
-public record LinkCondition(Passage passage, int maxDelayMillis, int refusedPercent) {
+public record LinkCondition(Passage passage, int maxDelayMillis, int rejectedPercent) {
     public static final LinkCondition FAIR = new LinkCondition(Passage.FREE, 0, 0);
 
     /** Holds all data back without an error. As with TCP, the data arrives after the condition has ended. */
@@ -25,7 +25,7 @@ public record LinkCondition(Passage passage, int maxDelayMillis, int refusedPerc
         return new LinkCondition(Passage.FREE, maxDelayMillis, 0);
     }
 
-    public static LinkCondition unwelcoming(int refusedPercent) {
-        return new LinkCondition(Passage.FREE, 0, refusedPercent);
+    public static LinkCondition unwelcoming(int rejectedPercent) {
+        return new LinkCondition(Passage.FREE, 0, rejectedPercent);
     }
 }

@@ -74,7 +74,7 @@ public final class ProxyNetwork implements AutoCloseable {
     synchronized boolean mayConnect(Route route) {
         return !isClosed
                 && lines.size() < MAX_LINES
-                && random.nextInt(100) >= conditionOf(route).refusedPercent();
+                && random.nextInt(100) >= conditionOf(route).rejectedPercent();
     }
 
     private LinkCondition conditionOf(Route route) {

@@ -92,8 +92,8 @@ class ProxyNetworkTest {
             network.set(THERE, LinkCondition.CUT);
             network.reset(THERE::equals);
             assertThatThrownBy(() -> one.getInputStream().read()).isInstanceOf(IOException.class);
-            try (Socket refused = call()) {
-                assertThatThrownBy(() -> refused.getInputStream().read()).isInstanceOf(IOException.class);
+            try (Socket rejected = call()) {
+                assertThatThrownBy(() -> rejected.getInputStream().read()).isInstanceOf(IOException.class);
             }
         }
     }

@@ -81,8 +81,8 @@ class PeerApiTest {
 
     @Test
     void an_unknown_lease_is_not_found() {
-        assertRefused(404, "lease not found", client.renew(self, 4711));
-        assertRefused(404, "lease not found", client.timeToLive(self, question(4711)));
+        assertRejected(404, "lease not found", client.renew(self, 4711));
+        assertRejected(404, "lease not found", client.timeToLive(self, question(4711)));
     }
 
     @Test
@@ -93,8 +93,8 @@ class PeerApiTest {
 
         assertThat(peers.hash()).isEqualTo(Integer.toUnsignedLong(clients.getHash()));
         assertThat(peers.compactRevision()).isEqualTo(clients.getCompactRevision());
-        assertRefused(412, "cluster ID mismatch", client.hashKv(self, question(1, 0)));
-        assertRefused(
+        assertRejected(412, "cluster ID mismatch", client.hashKv(self, question(1, 0)));
+        assertRejected(
                 400,
                 "mvcc: required revision is a future revision",
                 client.hashKv(self, question(view.clusterId(), 1000)));
@@ -102,8 +102,8 @@ class PeerApiTest {
 
     @Test
     void only_a_learner_can_be_promoted() {
-        assertRefused(404, "membership: ID not found", client.promote(self, 99, ""));
-        assertRefused(412, "membership: can only promote a learner member", client.promote(self, self.id(), ""));
+        assertRejected(404, "membership: ID not found", client.promote(self, 99, ""));
+        assertRejected(412, "membership: can only promote a learner member", client.promote(self, self.id(), ""));
     }
 
     @Test
@@ -124,7 +124,7 @@ class PeerApiTest {
         return LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
     }
 
-    private static void assertRefused(int status, String text, CompletableFuture<?> asked) {
+    private static void assertRejected(int status, String text, CompletableFuture<?> asked) {
         assertThatThrownBy(asked::get).cause().isInstanceOfSatisfying(PeerRejectedException.class, rejection -> {
             assertThat(rejection.status()).isEqualTo(status);
             assertThat(rejection.text()).isEqualTo(text);

@@ -103,7 +103,7 @@ final class PeerNetworkTest {
     }
 
     @Test
-    void a_member_that_closes_its_streams_and_refuses_new_ones_is_gone() {
+    void a_member_that_closes_its_streams_and_rejects_new_ones_is_gone() {
         TestMember one = member(1);
         TestMember two = TestMember.start(2);
         TestMember.connect(one, two);

@@ -10,10 +10,10 @@ import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Append;
 import dev.pharos.raft.model.RaftMessage.AppendAccepted;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
-import dev.pharos.raft.model.RaftMessage.HeartbeatAnswer;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
+import dev.pharos.raft.model.RaftMessage.HeartbeatResponse;
 import dev.pharos.raft.model.RaftMessage.VoteRequest;
+import dev.pharos.raft.model.RaftMessage.VoteResponse;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.VoteKind;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
@@ -94,13 +94,13 @@ final class RealEtcdPeerTest {
                 assertThat(votes > 0 || vote.last().equals(new EntryId(1, 2))).isTrue();
                 votes++;
                 VoteKind kind = vote.kind() == VoteKind.PRE_VOTE ? VoteKind.PRE_VOTE : VoteKind.ELECTION;
-                member.network.send(new VoteAnswer(back, kind, Verdict.GRANTED));
+                member.network.send(new VoteResponse(back, kind, Verdict.GRANTED));
             } else if (message instanceof Append append) {
                 take(append);
                 member.network.send(new AppendAccepted(back, lastIndex));
             } else if (message instanceof Heartbeat heartbeat) {
                 heartbeats++;
-                member.network.send(new HeartbeatAnswer(back, heartbeat.context()));
+                member.network.send(new HeartbeatResponse(back, heartbeat.context()));
             }
         }
 

@@ -12,14 +12,14 @@ import dev.pharos.raft.model.RaftMessage.AppendAccepted;
 import dev.pharos.raft.model.RaftMessage.AppendRejected;
 import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
-import dev.pharos.raft.model.RaftMessage.HeartbeatAnswer;
-import dev.pharos.raft.model.RaftMessage.ReadIndexAnswer;
+import dev.pharos.raft.model.RaftMessage.HeartbeatResponse;
 import dev.pharos.raft.model.RaftMessage.ReadIndexRequest;
+import dev.pharos.raft.model.RaftMessage.ReadIndexResponse;
 import dev.pharos.raft.model.RaftMessage.TimeoutNow;
 import dev.pharos.raft.model.RaftMessage.TransferLeader;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
 import dev.pharos.raft.model.RaftMessage.VoteRequest;
+import dev.pharos.raft.model.RaftMessage.VoteResponse;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.VoteKind;
 import java.util.List;
 
@@ -38,16 +38,16 @@ final class SampleRaftMessages {
                 new AppendAccepted(envelope, 12),
                 new AppendRejected(envelope, 12, PLACE),
                 new Heartbeat(envelope, 10, DATA),
-                new HeartbeatAnswer(envelope, DATA),
+                new HeartbeatResponse(envelope, DATA),
                 new VoteRequest(envelope, VoteKind.PRE_VOTE, PLACE),
                 new VoteRequest(envelope, VoteKind.ELECTION, PLACE),
                 new VoteRequest(envelope, VoteKind.TRANSFER, PLACE),
-                new VoteAnswer(envelope, VoteKind.PRE_VOTE, Verdict.REFUSED),
-                new VoteAnswer(envelope, VoteKind.ELECTION, Verdict.GRANTED),
+                new VoteResponse(envelope, VoteKind.PRE_VOTE, Verdict.REJECTED),
+                new VoteResponse(envelope, VoteKind.ELECTION, Verdict.GRANTED),
                 new TimeoutNow(envelope),
                 new TransferLeader(envelope),
                 new ReadIndexRequest(new Envelope(from, to, 0), DATA),
-                new ReadIndexAnswer(envelope, DATA, 12),
+                new ReadIndexResponse(envelope, DATA, 12),
                 new Forward(new Envelope(from, to, 0), List.of(Proposal.command(DATA))));
     }
 

@@ -245,7 +245,7 @@ class HttpConnectionTest {
     }
 
     @Test
-    void malformed_requests_are_refused() throws Exception {
+    void malformed_requests_are_rejected() throws Exception {
         assertThat(answerTo("GARBAGE\r\n\r\n")).startsWith("HTTP/1.1 400 Bad Request\r\n");
         assertThat(answerTo("GET / HTTP/1.1\r\n\r\n")).endsWith("400 Bad Request: missing required Host header");
         assertThat(answerTo("GET / HTTP/1.1\r\nHost: x\r\nno colon\r\n\r\n")).startsWith("HTTP/1.1 400");
@@ -263,7 +263,7 @@ class HttpConnectionTest {
 
     /** Each byte of such a body would cost thousands of others. */
     @Test
-    void chunked_bodies_that_consist_of_extensions_are_refused() throws Exception {
+    void chunked_bodies_that_consist_of_extensions_are_rejected() throws Exception {
         String chunk = "1;a=" + "b".repeat(7_000) + "\r\nx\r\n";
         String head = "POST /body HTTP/1.1\r\nHost: x\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n";
 
@@ -296,7 +296,7 @@ class HttpConnectionTest {
     }
 
     @Test
-    void the_largest_incomplete_body_is_refused_when_the_budget_is_exceeded() throws Exception {
+    void the_largest_incomplete_body_is_rejected_when_the_budget_is_exceeded() throws Exception {
         try (RawConnection small = server.connect();
                 RawConnection large = server.connect()) {
             String head = "POST /any HTTP/1.1\r\nHost: x\r\nContent-Length: 60000000\r\n\r\n";

@@ -15,13 +15,13 @@ class ReceiveBudgetTest {
     private static final int KIB = 1024;
 
     private final Queue<Runnable> loop = new ArrayDeque<>();
-    private final List<Long> refusals = new ArrayList<>();
-    private final ReceiveBudget budget = new ReceiveBudget(new FairBudget(100 * KIB), refusals::add);
+    private final List<Long> rejections = new ArrayList<>();
+    private final ReceiveBudget budget = new ReceiveBudget(new FairBudget(100 * KIB), rejections::add);
 
     /** Drops its data when it is refused, as every connection must. */
     private final class Connection {
         private final ReceiveAccount account;
-        private int refused;
+        private int rejected;
 
         Connection() {
             this("client");
@@ -37,7 +37,7 @@ class ReceiveBudgetTest {
         }
 
         private void drop() {
-            refused++;
+            rejected++;
             account.setHeldBytes(0);
         }
     }
@@ -69,11 +69,11 @@ class ReceiveBudgetTest {
         Connection large = new Connection().buffers(60 * KIB);
         Connection middling = new Connection().buffers(30 * KIB);
         Connection small = new Connection().buffers(11 * KIB);
-        assertThat(large.refused).isZero();
+        assertThat(large.rejected).isZero();
         runLoop();
-        assertThat(List.of(large.refused, middling.refused, small.refused)).containsExactly(1, 0, 0);
+        assertThat(List.of(large.rejected, middling.rejected, small.rejected)).containsExactly(1, 0, 0);
         assertThat(budget.heldBytes()).isEqualTo(41 * KIB);
-        assertThat(refusals).containsExactly(60L * KIB);
+        assertThat(rejections).containsExactly(60L * KIB);
     }
 
     @Test
@@ -83,17 +83,17 @@ class ReceiveBudgetTest {
                 .toList();
         Connection modest = new Connection("modest").buffers(30 * KIB);
         runLoop();
-        assertThat(modest.refused).isZero();
-        assertThat(greedy).anyMatch(connection -> connection.refused > 0);
+        assertThat(modest.rejected).isZero();
+        assertThat(greedy).anyMatch(connection -> connection.rejected > 0);
     }
 
     @Test
-    void a_message_beyond_the_whole_budget_is_refused_immediately() {
+    void a_message_beyond_the_whole_budget_is_rejected_immediately() {
         Connection small = new Connection().buffers(10 * KIB);
         Connection large = new Connection().buffers(95 * KIB);
-        assertThat(List.of(small.refused, large.refused)).containsExactly(0, 1);
+        assertThat(List.of(small.rejected, large.rejected)).containsExactly(0, 1);
         runLoop();
-        assertThat(List.of(small.refused, large.refused)).containsExactly(0, 1);
+        assertThat(List.of(small.rejected, large.rejected)).containsExactly(0, 1);
     }
 
     @Test
@@ -107,14 +107,14 @@ class ReceiveBudgetTest {
     }
 
     @Test
-    void a_late_refusal_has_no_effect() {
+    void a_late_rejection_has_no_effect() {
         Connection large = new Connection().buffers(90 * KIB);
         new Connection().buffers(20 * KIB);
         large.buffers(0);
         runLoop();
-        assertThat(large.refused).isZero();
+        assertThat(large.rejected).isZero();
         large.buffers(50 * KIB);
         runLoop();
-        assertThat(large.refused).isZero();
+        assertThat(large.rejected).isZero();
     }
 }

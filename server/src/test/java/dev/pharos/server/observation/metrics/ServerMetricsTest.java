@@ -90,7 +90,7 @@ final class ServerMetricsTest {
         metrics.network().memberRemoved(10, 12);
         metrics.network().connected(10, 11);
         metrics.network().disconnected(10, 11);
-        metrics.connections().from("clients").refused().increment();
+        metrics.connections().from("clients").rejected().increment();
         HealthListener health = new HealthMetricsRecorder(metrics.health());
         health.onCheck("readyz", "data_corruption", HealthListener.Outcome.SUCCESS);
         health.onCheck("readyz", "data_corruption", HealthListener.Outcome.ERROR);

@@ -63,7 +63,7 @@ final class CatchUpLoad {
     }
 
     /** The result of all parts together. */
-    private record Sum(double perSecond, long refused) {}
+    private record Sum(double perSecond, long rejected) {}
 
     void after(int entries, int valueBytes) throws InterruptedException {
         Load all = connections -> ClosedLoop.run(connections, PUTS, MANY, LoadLength.seconds(seconds));
@@ -123,7 +123,7 @@ final class CatchUpLoad {
         Sum meanwhile = repeat(leader, load, back::isDone);
         recorder.add(name + ": back after, s", back.join());
         recorder.add(name + ": puts until it is back, /s", meanwhile.perSecond());
-        recorder.add(name + ": puts refused until it is back", (double) meanwhile.refused());
+        recorder.add(name + ": puts refused until it is back", (double) meanwhile.rejected());
         return meanwhile;
     }
 

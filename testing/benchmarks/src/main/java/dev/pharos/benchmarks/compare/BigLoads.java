@@ -27,7 +27,7 @@ final class BigLoads {
             // A server may reject values that it has no room for, but it must not fail.
             LoadResult result = ClosedLoop.run(connections, traffic, 64, length);
             run.add(Row.BIG, result.perSecond() * MEBIBYTE / 1e6);
-            run.add(Row.BIG_REFUSED, 100.0 * result.failures() / (result.answers() + result.failures()));
+            run.add(Row.BIG_REJECTED, 100.0 * result.failures() / (result.answers() + result.failures()));
             run.add(Row.BIG_PEAK, run.usage().peakMegabytes());
         }
     }

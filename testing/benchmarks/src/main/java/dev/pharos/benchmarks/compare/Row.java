@@ -64,7 +64,7 @@ enum Row {
     EXPIRY_STALL("longest put during the mass expiry", "ms", Better.LESS, 100),
     EXPIRY_STALL_P99("put during the mass expiry, p99", "ms", Better.LESS),
     BIG("put of 1 MiB, 64 outstanding", "MB/s", Better.MORE),
-    BIG_REFUSED("put of 1 MiB, 64 outstanding, refused", "%", Better.LESS),
+    BIG_REJECTED("put of 1 MiB, 64 outstanding, refused", "%", Better.LESS),
     BIG_PEAK("put of 1 MiB, 64 outstanding, peak memory", "MB", Better.LESS),
     FILL("1,000,000 keys of 16 + 256 bytes, 1,000 outstanding", "/s", Better.MORE),
     FILL_CPU("1,000,000 keys of 16 + 256 bytes, 1,000 outstanding", "us CPU", Better.LESS),

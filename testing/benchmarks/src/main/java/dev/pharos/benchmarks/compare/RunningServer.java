@@ -104,7 +104,7 @@ final class RunningServer {
     private static boolean listens(ServerKind kind) {
         try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), kind.port())) {
             return probe.isConnected();
-        } catch (IOException refused) {
+        } catch (IOException rejected) {
             // The server doesn't listen yet. The caller tries again.
             return false;
         }

@@ -143,7 +143,7 @@ public final class TcpClientLoop implements AutoCloseable {
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
                 boolean connected = channel.connect(address);
                 channel.register(selector, connected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, this);
-            } catch (IOException refused) {
+            } catch (IOException rejected) {
                 end();
             }
         }

@@ -97,7 +97,7 @@ class FailuresTest {
     private static boolean servesConsole(LocalServer member) {
         try (InputStream page = URI.create(member.clientUrl() + "/ui/").toURL().openStream()) {
             return page.read() >= 0;
-        } catch (IOException refused) {
+        } catch (IOException rejected) {
             return false;
         }
     }

@@ -51,9 +51,9 @@ final class HistoryRecorderTest {
     @Test
     void failed_operations_are_not_recorded() {
         PendingOperation<String, Integer> before = recorder.invoke(1, "before");
-        PendingOperation<String, Integer> refused = recorder.invoke(2, "refused");
+        PendingOperation<String, Integer> rejected = recorder.invoke(2, "refused");
         PendingOperation<String, Integer> after = recorder.invoke(3, "after");
-        refused.failed();
+        rejected.failed();
         after.completed(3);
         before.completed(1);
 

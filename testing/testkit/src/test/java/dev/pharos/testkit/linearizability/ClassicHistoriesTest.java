@@ -86,13 +86,13 @@ final class ClassicHistoriesTest {
 
     @Test
     void failed_compare_and_set_shows_a_value_already_overwritten() {
-        assertLinearizable(List.of(write(0, 10, 1), refusedSwap(20, 30, 5, 9, 1)));
-        assertNotLinearizable(List.of(write(0, 10, 1), write(20, 30, 2), refusedSwap(40, 50, 5, 9, 1)));
+        assertLinearizable(List.of(write(0, 10, 1), rejectedSwap(20, 30, 5, 9, 1)));
+        assertNotLinearizable(List.of(write(0, 10, 1), write(20, 30, 2), rejectedSwap(40, 50, 5, 9, 1)));
     }
 
     @Test
     void failed_compare_and_set_found_what_it_expected() {
-        assertNotLinearizable(List.of(refusedSwap(0, 10, 0, 9, 0)));
+        assertNotLinearizable(List.of(rejectedSwap(0, 10, 0, 9, 0)));
     }
 
     @Test
@@ -198,7 +198,7 @@ final class ClassicHistoriesTest {
         return RecordedOperation.completed(4, new CompareAndSet<>(expected, update), from, to, new Done<>());
     }
 
-    private static RecordedOperation<RegisterInput<Integer>, RegisterOutput<Integer>> refusedSwap(
+    private static RecordedOperation<RegisterInput<Integer>, RegisterOutput<Integer>> rejectedSwap(
             long from, long to, int expected, int update, int observed) {
         return RecordedOperation.completed(
                 4, new CompareAndSet<>(expected, update), from, to, new Observed<>(observed));

@@ -18,7 +18,7 @@ public final class V2CallException extends RuntimeException {
         /** An endpoint was reached, but gave no complete response, or one with a server error. */
         UNAVAILABLE,
         /** A server refused the request, or its response isn't one of the v2 API. */
-        REFUSED
+        REJECTED
     }
 
     private final Kind kind;
@@ -47,7 +47,7 @@ public final class V2CallException extends RuntimeException {
     /** An error of the keys API. */
     static V2CallException ofKey(int errorCode, String message, String cause, long index, String hint) {
         String text = errorCode + ": " + message + " (" + cause + ") [" + index + "]";
-        return new V2CallException(Kind.REFUSED, text, "", hint, false, errorCode, index);
+        return new V2CallException(Kind.REJECTED, text, "", hint, false, errorCode, index);
     }
 
     /**

@@ -64,13 +64,13 @@ public record V2Response(int status, long storeIndex, String body) {
                     code, error.string("message"), error.string("cause"), error.number("index"), hint);
         }
         return error.string("message").isEmpty()
-                ? new V2CallException(Kind.REFUSED, "unexpected status code " + status, "")
-                : new V2CallException(Kind.REFUSED, error.string("message"), hint);
+                ? new V2CallException(Kind.REJECTED, "unexpected status code " + status, "")
+                : new V2CallException(Kind.REJECTED, error.string("message"), hint);
     }
 
     static V2CallException invalid(String hint) {
         return new V2CallException(
-                Kind.REFUSED,
+                Kind.REJECTED,
                 "client: response is invalid json. The endpoint is probably not valid etcd cluster endpoint.",
                 hint);
     }

@@ -27,18 +27,18 @@ public record ConfigReport(String instance, List<String> questions, State state,
      * @param revision the last one at which that was the cluster's
      * @param newestKey its key that was changed last, or empty
      * @param trial the token of a change that it has tried before the others, or empty
-     * @param refusal why it doesn't run the newest one, or that of the trial; or empty
+     * @param rejection why it doesn't run the newest one, or that of the trial; or empty
      */
-    public record State(long revision, String newestKey, String newestHash, String trial, String refusal) {}
+    public record State(long revision, String newestKey, String newestHash, String trial, String rejection) {}
 
     public boolean answers(ConfigMarker question) {
         return questions.contains(question.key());
     }
 
-    /** Returns "refused", "unhealthy", "canary" or "current". */
+    /** Returns "rejected", "unhealthy", "canary" or "current". */
     public String summary() {
-        if (!state.refusal.isEmpty()) {
-            return "refused";
+        if (!state.rejection.isEmpty()) {
+            return "rejected";
         }
         if (!illness.isEmpty()) {
             return "unhealthy";
@@ -48,7 +48,7 @@ public record ConfigReport(String instance, List<String> questions, State state,
 
     /** Returns the refusal, the illness and the remark in one line. */
     public String details() {
-        return Stream.of(state.refusal, illness, remark)
+        return Stream.of(state.rejection, illness, remark)
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
     }
@@ -63,7 +63,7 @@ public record ConfigReport(String instance, List<String> questions, State state,
         json.addProperty("newestKey", state.newestKey);
         json.addProperty("newestHash", state.newestHash);
         json.addProperty("trial", state.trial);
-        json.addProperty("refusal", shorten(state.refusal));
+        json.addProperty("refusal", shorten(state.rejection));
         json.addProperty("illness", shorten(illness));
         json.addProperty("remark", shorten(remark));
         return Bytes.fromUtf8(json.toString());

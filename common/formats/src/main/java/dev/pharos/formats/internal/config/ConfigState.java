@@ -44,7 +44,7 @@ public final class ConfigState {
     /** The rest of a commit is for the versions. */
     private static final int MAX_CHANGED_FILES = 4000;
 
-    private final ConfigFolder folder;
+    private final ConfigKeys folder;
     private final long revision;
     private final Map<String, ConfigEntry> keys;
     private final SortedMap<String, Bytes> files;
@@ -63,7 +63,7 @@ public final class ConfigState {
 
     /** Takes what is stored under the folder's prefix, under its versions, and the keys of its contents. */
     public ConfigState(
-            ConfigFolder folder,
+            ConfigKeys folder,
             long revision,
             Map<String, ConfigEntry> keys,
             Map<String, ConfigEntry> versions,

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class ClientTlsTest {
     @Test
-    void a_certificate_without_its_key_is_refused() {
+    void a_certificate_without_its_key_is_rejected() {
         Optional<Path> certificate = Optional.of(Path.of("client.pem"));
 
         assertThatThrownBy(() -> new ClientTls(Optional.empty(), certificate, Optional.empty(), true, Optional.empty()))

@@ -195,7 +195,7 @@ final class BindingCheck {
         } catch (BindException failure) {
             return Optional.of(explain(failure, change));
         } catch (WrongValueException failure) {
-            return Optional.of(refusal(
+            return Optional.of(rejection(
                     failure.property, " can't be bound to " + failure.getMessage() + ": " + reasonOf(failure), change));
         }
     }
@@ -206,12 +206,12 @@ final class BindingCheck {
                     .min(Comparator.comparing(Object::toString))
                     .orElseThrow();
             String field = error instanceof FieldError named ? "." + named.getField() : "";
-            return refusal(
+            return rejection(
                     invalid.getValidationErrors().getName() + field,
                     " is invalid: " + error.getDefaultMessage(),
                     change);
         }
-        return refusal(
+        return rejection(
                 failure.getName().toString(),
                 " can't be bound to " + failure.getTarget().getType() + ": " + reasonOf(failure),
                 change);
@@ -221,7 +221,7 @@ final class BindingCheck {
         return String.valueOf(NestedExceptionUtils.getMostSpecificCause(failure).getMessage());
     }
 
-    private static InvalidConfigException refusal(String property, String reason, ConfigChange change) {
+    private static InvalidConfigException rejection(String property, String reason, ConfigChange change) {
         return new InvalidConfigException(change.keyOf(property), property + reason, null);
     }
 }

@@ -1,7 +1,7 @@
 package dev.pharos.spring.internal.config;
 
 import dev.pharos.formats.internal.config.ConfigEntry;
-import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.InvalidConfigException;
 import dev.pharos.recipes.internal.config.ConfigFollower;
 import java.beans.PropertyDescriptor;
@@ -107,7 +107,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
             config.follower()
                     .start(
                             refresh,
-                            new ConfigFolder(config.properties().prefix()),
+                            new ConfigKeys(config.properties().prefix()),
                             config.application(),
                             config.properties().watch().delay());
         } else {

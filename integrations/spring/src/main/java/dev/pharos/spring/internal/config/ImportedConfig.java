@@ -3,8 +3,8 @@ package dev.pharos.spring.internal.config;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.formats.internal.config.ConfigEntry;
-import dev.pharos.formats.internal.config.ConfigFolder;
 import dev.pharos.formats.internal.config.ConfigFormat;
+import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.InvalidConfigException;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
@@ -112,7 +112,7 @@ public final class ImportedConfig implements AutoCloseable {
     void onFailedStart(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof BindException binding) {
-                follower.refuseLoaded(good ->
+                follower.rejectLoaded(good ->
                         !valuesOf(binding.getName(), good).equals(valuesOf(binding.getName(), follower.files())));
                 return;
             }
@@ -144,7 +144,7 @@ public final class ImportedConfig implements AutoCloseable {
 
     /** Returns whether no link has completed a copy of any of these scopes of another site. */
     boolean lacksCopy(List<ConfigScope> scopes) {
-        if (scopes.get(0).folder().equals(new ConfigFolder(properties.prefix()))) {
+        if (scopes.get(0).folder().equals(new ConfigKeys(properties.prefix()))) {
             return false;
         }
         Map<String, Bytes> values = new HashMap<>();

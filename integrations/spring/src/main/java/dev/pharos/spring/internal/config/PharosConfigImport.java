@@ -3,7 +3,7 @@ package dev.pharos.spring.internal.config;
 import dev.pharos.client.Client;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.formats.internal.config.ConfigFolder;
+import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.InvalidConfigException;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.recipes.internal.config.ConfigFollower;
@@ -100,8 +100,7 @@ final class PharosConfigImport extends ConfigDataResource {
             String application = StringUtils.hasText(properties.name())
                     ? properties.name()
                     : binder.bind("spring.application.name", String.class).orElseGet(properties::defaultContext);
-            ConfigFolder folder =
-                    new ConfigFolder(copyPrefix(properties.home(), connection.site()) + properties.prefix());
+            ConfigKeys folder = new ConfigKeys(copyPrefix(properties.home(), connection.site()) + properties.prefix());
             bootstrap.registerIfAbsent(ImportedConfig.class, registry -> {
                 Client client = clientFactory(registry).create(connection, ClientMetrics.NONE);
                 Optional<Path> copy = copyFile(start, connection, application, List.of(folder, profiles.getAccepted()));

@@ -13,7 +13,7 @@ import org.springframework.util.StringUtils;
 
 /** A cluster of one member inside the application. Only this class needs the server on the class path. */
 record EmbeddedServer(
-        LocalCluster cluster, String url, @Nullable Path temporaryFolder) implements AutoCloseable {
+        LocalCluster cluster, String url, @Nullable Path temporaryDirectory) implements AutoCloseable {
     private static final Log LOG = LogFactory.getLog(EmbeddedServer.class);
 
     /** Returns when the server serves. */
@@ -52,7 +52,7 @@ record EmbeddedServer(
         try {
             cluster.close();
         } finally {
-            delete(temporaryFolder);
+            delete(temporaryDirectory);
         }
     }
 

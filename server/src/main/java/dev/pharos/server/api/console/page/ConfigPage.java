@@ -7,8 +7,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.pharos.formats.internal.config.ConfigEntry;
-import dev.pharos.formats.internal.config.ConfigFolder;
 import dev.pharos.formats.internal.config.ConfigFormat;
+import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.ConfigMarker;
 import dev.pharos.formats.internal.config.ConfigReport;
 import dev.pharos.formats.internal.config.ConfigState;
@@ -50,12 +50,12 @@ final class ConfigPage {
     private static final int SHOWN_KEYS = 5;
 
     private final PageRequest request;
-    private final ConfigFolder folder;
+    private final ConfigKeys folder;
     private long readBytes;
 
     private ConfigPage(PageRequest request, String prefix) {
         this.request = request;
-        this.folder = prefix.isEmpty() ? ConfigFolder.DEFAULT : new ConfigFolder(prefix);
+        this.folder = prefix.isEmpty() ? ConfigKeys.DEFAULT : new ConfigKeys(prefix);
     }
 
     static JsonBuilder render(PageRequest request) {
@@ -228,8 +228,8 @@ final class ConfigPage {
         } catch (JsonParseException
                 | UnsupportedOperationException
                 | IllegalStateException
-                | IllegalArgumentException refused) {
-            throw new PageException(400, PageRequest.shorten(Bytes.fromUtf8(String.valueOf(refused.getMessage()))));
+                | IllegalArgumentException rejected) {
+            throw new PageException(400, PageRequest.shorten(Bytes.fromUtf8(String.valueOf(rejected.getMessage()))));
         }
     }
 

@@ -207,8 +207,8 @@ final class PeerStreamReader {
             error = PeerResponse.reasonOf(cause);
             if (cause instanceof MalformedRecordException) {
                 context.listener().receiveFailed(Long.toHexString(member), error);
-            } else if (status == 0 && cause.getCause() instanceof SSLException refusal) {
-                context.listener().handshakeFailed(member, url, PeerResponse.reasonOf(refusal));
+            } else if (status == 0 && cause.getCause() instanceof SSLException rejection) {
+                context.listener().handshakeFailed(member, url, PeerResponse.reasonOf(rejection));
             }
             detach(ctx.close());
         }

@@ -12,8 +12,8 @@ import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Append;
 import dev.pharos.raft.model.RaftMessage.TimeoutNow;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer;
-import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
+import dev.pharos.raft.model.RaftMessage.VoteResponse;
+import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.VoteKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -40,7 +40,7 @@ final class StreamCodecTest {
             "01" + "0000000000000001" + "0000000000000006" + ENTRY_9 + "0000000000000007";
     private static final String COMMIT_FRAME = "01" + "0000000000000000" + "0000000000000009";
 
-    private static final RaftMessage VOTE = new VoteAnswer(ENVELOPE, VoteKind.ELECTION, Verdict.GRANTED);
+    private static final RaftMessage VOTE = new VoteResponse(ENVELOPE, VoteKind.ELECTION, Verdict.GRANTED);
     private static final String VOTE_FRAME = "0000000000000014" + "0806" + HEAD + "28003000" + "4000" + TAIL;
     private static final String HEARTBEAT_FRAME =
             "0000000000000014" + "0808" + "100018002000" + "28003000" + "4000" + TAIL;
@@ -138,16 +138,16 @@ final class StreamCodecTest {
     @Test
     void frames_with_an_excessive_length_are_rejected() {
         for (String frame : List.of("0000000000400001", "8000000000000000", "ffffffffffffffff")) {
-            refuses(StreamType.MESSAGE, frame);
-            refuses(StreamType.APPEND, "02" + frame);
-            refuses(StreamType.APPEND, "01" + frame);
-            refuses(StreamType.APPEND, "01" + "0000000000000001" + frame);
+            rejects(StreamType.MESSAGE, frame);
+            rejects(StreamType.APPEND, "02" + frame);
+            rejects(StreamType.APPEND, "01" + frame);
+            rejects(StreamType.APPEND, "01" + "0000000000000001" + frame);
         }
     }
 
     @Test
     void the_number_of_empty_entries_is_limited() {
-        refuses(StreamType.APPEND, "01" + "0000000000100000" + "0000000000000000".repeat(1 << 20));
+        rejects(StreamType.APPEND, "01" + "0000000000100000" + "0000000000000000".repeat(1 << 20));
     }
 
     /** Three thousand buffers of the announced length would need more than ten gigabytes. */
@@ -166,9 +166,9 @@ final class StreamCodecTest {
 
     @Test
     void malformed_frames_are_rejected() {
-        refuses(StreamType.APPEND, "03");
-        refuses(StreamType.APPEND, "02" + "0000000000000001" + "08");
-        refuses(StreamType.MESSAGE, "0000000000000001" + "ff");
+        rejects(StreamType.APPEND, "03");
+        rejects(StreamType.APPEND, "02" + "0000000000000001" + "08");
+        rejects(StreamType.MESSAGE, "0000000000000001" + "ff");
     }
 
     @Test
@@ -186,7 +186,7 @@ final class StreamCodecTest {
         return new Entry(EntryType.NORMAL, 3, index, Payload.utf8(data));
     }
 
-    private static void refuses(StreamType kind, String frame) {
+    private static void rejects(StreamType kind, String frame) {
         assertThatThrownBy(() -> read(kind, frame)).as(frame).isInstanceOf(MalformedRecordException.class);
     }
 

@@ -42,7 +42,7 @@ class ProtobufJsonTest {
         return builder.build();
     }
 
-    private static void assertRefused(String json, Message.Builder builder, String reason) {
+    private static void assertRejected(String json, Message.Builder builder, String reason) {
         assertThatThrownBy(() -> ProtobufJsonReader.read(json, builder, 128))
                 .isInstanceOf(InvalidJsonException.class)
                 .hasMessageContaining(reason);
@@ -121,9 +121,9 @@ class ProtobufJsonTest {
             "\"01\"",
             "\"+1\""
         }) {
-            assertRefused("{\"TTL\":" + bad + "}", LeaseGrantRequest.newBuilder(), "field TTL");
+            assertRejected("{\"TTL\":" + bad + "}", LeaseGrantRequest.newBuilder(), "field TTL");
         }
-        assertRefused(
+        assertRejected(
                 "{\"targetID\":-1}", MoveLeaderRequest.newBuilder(), "invalid value for uint64 field targetID: -1");
     }
 
@@ -154,9 +154,9 @@ class ProtobufJsonTest {
             assertThat(read("{\"key\":\"" + text + "\"}", PutRequest.newBuilder()))
                     .isEqualTo(PutRequest.newBuilder().setKey(value).build());
         }
-        assertRefused("{\"key\":\"a\"}", PutRequest.newBuilder(), "invalid value for bytes field key");
-        assertRefused("{\"key\":\"???\"}", PutRequest.newBuilder(), "invalid value for bytes field key");
-        assertRefused("{\"key\":1}", PutRequest.newBuilder(), "invalid value for bytes field key: number");
+        assertRejected("{\"key\":\"a\"}", PutRequest.newBuilder(), "invalid value for bytes field key");
+        assertRejected("{\"key\":\"???\"}", PutRequest.newBuilder(), "invalid value for bytes field key");
+        assertRejected("{\"key\":1}", PutRequest.newBuilder(), "invalid value for bytes field key: number");
     }
 
     @Test
@@ -195,7 +195,7 @@ class ProtobufJsonTest {
     }
 
     @Test
-    void anything_but_strict_json_is_refused() {
+    void anything_but_strict_json_is_rejected() {
         for (String bad : new String[] {
             "",
             "{",
@@ -209,16 +209,16 @@ class ProtobufJsonTest {
             "{\"a\":NaN}",
             "{\"a\":1 /* why */}"
         }) {
-            assertRefused(bad, PutRequest.newBuilder(), "proto: syntax error");
+            assertRejected(bad, PutRequest.newBuilder(), "proto: syntax error");
         }
-        assertRefused("{\"lease\":1,\"lease\":2}", PutRequest.newBuilder(), "duplicate field \"lease\"");
-        assertRefused("{\"prev_kv\":1}", PutRequest.newBuilder(), "invalid value for bool field prev_kv: number");
-        assertRefused(
+        assertRejected("{\"lease\":1,\"lease\":2}", PutRequest.newBuilder(), "duplicate field \"lease\"");
+        assertRejected("{\"prev_kv\":1}", PutRequest.newBuilder(), "invalid value for bool field prev_kv: number");
+        assertRejected(
                 "{\"request_put\":{},\"request_range\":{}}",
                 RequestOp.newBuilder(),
                 "oneof etcdserverpb.RequestOp.request is already set");
-        assertRefused("{\"success\":{}}", TxnRequest.newBuilder(), "field success: begin object");
-        assertRefused("{\"request_txn\":{\"success\":[".repeat(500), RequestOp.newBuilder(), "proto: syntax error");
+        assertRejected("{\"success\":{}}", TxnRequest.newBuilder(), "field success: begin object");
+        assertRejected("{\"request_txn\":{\"success\":[".repeat(500), RequestOp.newBuilder(), "proto: syntax error");
     }
 
     @Test

@@ -108,7 +108,7 @@ function Instances({ data, canAsk }) {
   const states = {
     current: ['good', t('current')],
     canary: ['accent', t('canary')],
-    refused: ['bad', t('refused')],
+    rejected: ['bad', t('refused')],
     unhealthy: ['warning', t('unhealthy')],
   };
   return html`<${Card} title=${t('Instances')}>

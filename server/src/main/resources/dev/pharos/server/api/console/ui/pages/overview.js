@@ -14,7 +14,7 @@ const LINKS = {
   'quota-nearly-full': topLink('historyBytes'),
   'memory-nearly-full': topLink('keys'),
   'store-filling': topLink('bytesWritten'),
-  'calls-refused': topLink('refused'),
+  'calls-rejected': topLink('rejected'),
   'leases-leak': topLink('unusedLeases'),
   'hot-key': topLink('watches'),
   'service-unavailable': details => [t('Show the instances'), linkTo('services', details)],

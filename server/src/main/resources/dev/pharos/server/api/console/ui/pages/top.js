@@ -11,7 +11,7 @@ const measures = () => ({
   writes: [t('Writes'), formatNumber],
   bytesWritten: [t('Written'), formatSize],
   bytesRead: [t('Read'), formatSize],
-  refused: [t('Refused'), formatNumber],
+  rejected: [t('Refused'), formatNumber],
   watches: [t('Watches'), formatNumber],
   leases: [t('Leases'), formatNumber],
   unusedLeases: [t('Unused leases'), formatNumber],

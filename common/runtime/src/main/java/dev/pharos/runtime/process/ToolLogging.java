@@ -8,8 +8,8 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
 /** The format of the logs of the agent and of {@code haproxy-template}. */
-public final class ProgramLog {
-    private ProgramLog() {}
+public final class ToolLogging {
+    private ToolLogging() {}
 
     /** Replaces the Java options that the client's error messages recommend with the flags of our programs. */
     public static String namingFlags(String message) {

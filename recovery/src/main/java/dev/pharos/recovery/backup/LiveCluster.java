@@ -4,4 +4,4 @@ import dev.pharos.client.Client;
 import java.time.Duration;
 
 /** The running cluster that a backup or an undo works on, with the timeout for each call. */
-public record ClusterAccess(Client client, Duration timeout) {}
+public record LiveCluster(Client client, Duration timeout) {}

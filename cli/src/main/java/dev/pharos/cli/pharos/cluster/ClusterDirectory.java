@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The folder of a cluster on this machine: its members, their common flags, and its secrets. Not thread-safe. */
-final class ClusterFolder {
+final class ClusterDirectory {
     static final String HOST = "127.0.0.1";
 
     private static final String REMOVED = "removed";
@@ -37,7 +37,7 @@ final class ClusterFolder {
 
     private final Path root;
 
-    ClusterFolder(Path root) {
+    ClusterDirectory(Path root) {
         this.root = root.toAbsolutePath().normalize();
     }
 
@@ -165,7 +165,7 @@ final class ClusterFolder {
     List<String> completeSuccession() throws IOException {
         Path successor = root.resolve(SUCCESSOR);
         List<String> news = new ArrayList<>();
-        for (LocalMember member : new ClusterFolder(successor).members()) {
+        for (LocalMember member : new ClusterDirectory(successor).members()) {
             Optional<LocalMember> former = find(member.name());
             if (former.isPresent() && Files.exists(former.get().data())) {
                 news.add("what " + member.name() + " left is in " + putAway(former.get()));

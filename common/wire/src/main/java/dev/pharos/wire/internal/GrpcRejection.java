@@ -6,8 +6,8 @@ import io.grpc.Status;
  * The statuses of calls that an etcd server rejects before they reach a service. The texts are those of Go's gRPC
  * library.
  */
-public final class GrpcRefusal {
-    private GrpcRefusal() {}
+public final class GrpcRejection {
+    private GrpcRejection() {}
 
     public static Status messageTooLarge(long messageBytes, long limitBytes) {
         return Status.RESOURCE_EXHAUSTED.withDescription(

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * @param time when the cluster had that revision
  * @param number counts the files of changes in a series; after a restart, two may have the same
  */
-public record Piece(Kind kind, String series, long revision, Instant time, long number) {
+public record BackupFile(Kind kind, String series, long revision, Instant time, long number) {
     /** What is in a piece. */
     public enum Kind {
         SNAPSHOT,
@@ -44,22 +44,22 @@ public record Piece(Kind kind, String series, long revision, Instant time, long 
         return series.substring(series.lastIndexOf('-') + 1);
     }
 
-    public static Piece snapshot(String series, long revision, Instant time) {
-        return new Piece(Kind.SNAPSHOT, series, revision, time, 0);
+    public static BackupFile snapshot(String series, long revision, Instant time) {
+        return new BackupFile(Kind.SNAPSHOT, series, revision, time, 0);
     }
 
     /** Returns the piece for changes that end at a position. */
-    public static Piece changes(String series, BackupPosition end, long number) {
-        return new Piece(Kind.CHANGES, series, end.getRevision(), Instant.ofEpochMilli(end.getMillis()), number);
+    public static BackupFile changes(String series, BackupPosition end, long number) {
+        return new BackupFile(Kind.CHANGES, series, end.getRevision(), Instant.ofEpochMilli(end.getMillis()), number);
     }
 
     /** Returns nothing for the name of another file. */
-    static Optional<Piece> parse(String name) {
+    static Optional<BackupFile> parse(String name) {
         Matcher parts = NAME.matcher(name);
         try {
             return Optional.of(parts)
                     .filter(Matcher::matches)
-                    .map(found -> new Piece(
+                    .map(found -> new BackupFile(
                             found.group(1).equals("changes") ? Kind.CHANGES : Kind.SNAPSHOT,
                             found.group(2),
                             Long.parseLong(found.group(3)),

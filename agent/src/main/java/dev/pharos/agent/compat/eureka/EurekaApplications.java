@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * the agent finds at its start counts as added. A client then has too many instances exactly if it has missed a
  * deletion.
  */
-final class Applications {
+final class EurekaApplications {
     static final Duration DELTA_TIME = Duration.ofMinutes(3);
 
     /** The service's setting with the virtual addresses that it may have in a cluster with users. */
@@ -140,7 +140,7 @@ final class Applications {
     private long version;
     private State state = new State(Map.of(), List.of(), true, 0);
 
-    Applications(CompatibilityServer server) {
+    EurekaApplications(CompatibilityServer server) {
         server.memory().budget().measure("eureka-changes", AgentMemoryPlan.EUREKA_CHANGE_BYTES, changedBytes::get);
         this.view = server.follow(server.registry().site(), this::onChange).orElseThrow();
     }

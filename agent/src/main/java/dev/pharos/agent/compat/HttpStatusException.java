@@ -1,12 +1,12 @@
 package dev.pharos.agent.compat;
 
 /** Ends a request with an HTTP status, and a message for the caller. */
-public final class RefusedException extends RuntimeException {
+public final class HttpStatusException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final int status;
 
-    public RefusedException(int status, String message) {
+    public HttpStatusException(int status, String message) {
         super(message, null, false, false);
         this.status = status;
     }
@@ -14,7 +14,7 @@ public final class RefusedException extends RuntimeException {
     /** Refuses a request with 400, unless a condition holds. */
     public static void require(boolean holds, String message) {
         if (!holds) {
-            throw new RefusedException(400, message);
+            throw new HttpStatusException(400, message);
         }
     }
 

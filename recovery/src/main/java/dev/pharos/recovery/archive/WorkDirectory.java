@@ -17,13 +17,13 @@ import java.util.UUID;
  * A temporary directory that only its owner can enter. It holds whole stores, so those that killed processes have left
  * are deleted when the next one is created.
  */
-public final class WorkFolder implements AutoCloseable {
+public final class WorkDirectory implements AutoCloseable {
     private static final String PREFIX = "pharos-work-";
 
     private final Path path;
     private final FileChannel lock;
 
-    private WorkFolder(Path path) throws IOException {
+    private WorkDirectory(Path path) throws IOException {
         this.path = path;
         // It gets its name only when it is locked.
         Path draft = path.resolve("lock.new");
@@ -33,10 +33,10 @@ public final class WorkFolder implements AutoCloseable {
     }
 
     /** Creates one in the directory that {@code TMPDIR} names, or else in that of the system. */
-    public static WorkFolder create(Map<String, String> environment) throws IOException {
+    public static WorkDirectory create(Map<String, String> environment) throws IOException {
         String named = environment.getOrDefault("TMPDIR", "");
         Path parent = Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);
-        WorkFolder created = new WorkFolder(Files.createTempDirectory(parent, PREFIX));
+        WorkDirectory created = new WorkDirectory(Files.createTempDirectory(parent, PREFIX));
         try (DirectoryStream<Path> others = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path other : others) {
                 if (!other.equals(created.path)) {

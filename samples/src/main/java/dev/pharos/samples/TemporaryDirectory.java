@@ -7,10 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A temporary directory that is deleted, with its contents, when this is closed. */
-public record TemporaryFolder(Path path) implements AutoCloseable {
-    public static TemporaryFolder create(String prefix) {
+public record TemporaryDirectory(Path path) implements AutoCloseable {
+    public static TemporaryDirectory create(String prefix) {
         try {
-            return new TemporaryFolder(Files.createTempDirectory(prefix));
+            return new TemporaryDirectory(Files.createTempDirectory(prefix));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

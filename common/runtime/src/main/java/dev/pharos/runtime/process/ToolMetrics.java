@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * The metrics of a program, kept in Dropwizard Metrics and written as Prometheus' text. Dropwizard knows neither labels
  * nor help lines, so a label is part of the name in its registry, and the help is kept here. Thread-safe.
  */
-public final class ProgramMetrics {
+public final class ToolMetrics {
     private final MetricRegistry registry = new MetricRegistry();
     private final Map<String, String> helpByName = new ConcurrentSkipListMap<>();
     private final Map<String, Supplier<List<Sample>>> samplesByName = new ConcurrentHashMap<>();
@@ -42,7 +42,7 @@ public final class ProgramMetrics {
      *
      * @param prefix begins all names
      */
-    public ProgramMetrics(String prefix) {
+    public ToolMetrics(String prefix) {
         this.prefix = prefix;
     }
 
@@ -57,7 +57,7 @@ public final class ProgramMetrics {
      *
      * @param source is called by {@link #text}; NaN means that there is no value yet
      */
-    public ProgramMetrics add(String name, String help, DoubleSupplier source) {
+    public ToolMetrics add(String name, String help, DoubleSupplier source) {
         helpByName.put(prefix + name, help);
         registry.<Gauge<Double>>register(prefix + name, source::getAsDouble);
         return this;

@@ -43,10 +43,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A file that becomes invalid keeps its last valid definition, and a folder that can't be read keeps all of them: a
  * typing error must not take a service down.
  */
-public final class ServiceDefinitionFolder implements AutoCloseable {
+public final class ServiceDefinitionDirectory implements AutoCloseable {
     private static final int MAX_DEFINITION_BYTES = 64 * 1024;
 
-    private static final System.Logger LOG = System.getLogger(ServiceDefinitionFolder.class.getName());
+    private static final System.Logger LOG = System.getLogger(ServiceDefinitionDirectory.class.getName());
     private static final Pattern FILE_NAME = Pattern.compile("([^.].*)\\.(?:yaml|yml|json)");
 
     private final Path folder;
@@ -93,7 +93,7 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
     }
 
     /** @param background deregisters instances, which blocks */
-    public ServiceDefinitionFolder(
+    public ServiceDefinitionDirectory(
             Path folder,
             ServiceDefinition.Defaults defaults,
             DiscoveryClient discovery,

@@ -9,13 +9,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Collects what services don't get, and why. No service can make the result long or add lines. Not thread-safe. */
-public final class Refusals {
+public final class Rejections {
     private static final int MAX_CHARS = 1000;
     private static final int MAX_NAME_CHARS = 100;
 
     private final Map<String, String> reasons = new HashMap<>();
 
-    public Refusals add(String service, String reason) {
+    public Rejections add(String service, String reason) {
         reasons.merge(
                 show(service),
                 shorten(reason, MAX_CHARS).replaceAll("\\p{Cc}+", " "),
@@ -24,13 +24,13 @@ public final class Refusals {
     }
 
     /** Adds a key whose value can't be decoded. */
-    public Refusals add(ParsedKey malformed) {
+    public Rejections add(ParsedKey malformed) {
         String what = malformed.keyType().name().toLowerCase(Locale.ROOT) + " " + show(malformed.id());
         return add(
                 malformed.service(), "the value of its " + what.strip() + " is ignored: it is malformed or too large");
     }
 
-    public Refusals addAll(Map<String, String> byService) {
+    public Rejections addAll(Map<String, String> byService) {
         byService.forEach(this::add);
         return this;
     }

@@ -12,8 +12,8 @@ import java.util.TreeMap;
  *
  * @param credentials the values of each header, in their order
  */
-record Caller(Map<String, List<String>> credentials) {
-    static final Caller ANONYMOUS = new Caller(Map.of());
+record CallerCredentials(Map<String, List<String>> credentials) {
+    static final CallerCredentials ANONYMOUS = new CallerCredentials(Map.of());
 
     private static final List<Metadata.Key<String>> HEADERS = List.of(header("token"), header("authorization"));
 
@@ -21,7 +21,7 @@ record Caller(Map<String, List<String>> credentials) {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }
 
-    static Caller of(Metadata headers) {
+    static CallerCredentials of(Metadata headers) {
         Map<String, List<String>> credentials = new TreeMap<>();
         for (Metadata.Key<String> header : HEADERS) {
             Iterable<String> values = headers.getAll(header);
@@ -29,7 +29,7 @@ record Caller(Map<String, List<String>> credentials) {
                 values.forEach(credentials.computeIfAbsent(header.name(), name -> new ArrayList<>())::add);
             }
         }
-        return credentials.isEmpty() ? ANONYMOUS : new Caller(credentials);
+        return credentials.isEmpty() ? ANONYMOUS : new CallerCredentials(credentials);
     }
 
     Metadata toHeaders() {

@@ -14,13 +14,13 @@ import java.util.Locale;
  *
  * @param prefix empty, or ends with a slash
  */
-public record ConfigFolder(String prefix) {
-    public static final ConfigFolder DEFAULT = new ConfigFolder("config/");
+public record ConfigKeys(String prefix) {
+    public static final ConfigKeys DEFAULT = new ConfigKeys("config/");
 
     /** The name of the files and keys that all applications read. */
     public static final String SHARED_APPLICATION = "application";
 
-    public ConfigFolder {
+    public ConfigKeys {
         prefix = prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";
     }
 

@@ -34,7 +34,7 @@ import java.util.zip.GZIPOutputStream;
  * The name says to which cluster and revisions a file belongs, so one that was renamed or mixed in fails its checksum.
  * The encryption is Tink's AES-GCM-HKDF for streams, with a key of its own for each file.
  */
-final class PieceCodec {
+final class BackupFileCodec {
     private static final byte[] MAGIC = "PHAROS-BACKUP".getBytes(UTF_8);
     private static final int VERSION = 1;
     private static final int KEY_ID_BYTES = 8;
@@ -45,7 +45,7 @@ final class PieceCodec {
     private final byte[] keyId;
 
     /** @param keyFile has at least 32 random characters */
-    PieceCodec(Optional<Path> keyFile) throws IOException {
+    BackupFileCodec(Optional<Path> keyFile) throws IOException {
         if (keyFile.isEmpty()) {
             this.cipher = Optional.empty();
             this.keyId = new byte[KEY_ID_BYTES];

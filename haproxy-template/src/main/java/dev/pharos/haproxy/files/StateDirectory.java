@@ -24,20 +24,20 @@ import java.util.Optional;
  *   exec.lock      held by a program that runs its own HAProxy
  * </pre>
  */
-public final class StateFolder {
+public final class StateDirectory {
     private static final int REJECTED_KEPT = 5;
 
     private final Path folder;
     private final int generationsKept;
 
-    private StateFolder(Path folder, int generationsKept) {
+    private StateDirectory(Path folder, int generationsKept) {
         this.folder = folder;
         this.generationsKept = generationsKept;
     }
 
     /** Opens the folder, and creates it if necessary. */
-    public static StateFolder open(Path folder, int generationsKept) throws IOException {
-        StateFolder state = new StateFolder(folder.toAbsolutePath(), generationsKept);
+    public static StateDirectory open(Path folder, int generationsKept) throws IOException {
+        StateDirectory state = new StateDirectory(folder.toAbsolutePath(), generationsKept);
         try {
             for (String inside : List.of("generations", "rejected", "registry")) {
                 Files.createDirectories(state.folder.resolve(inside));
