@@ -11,7 +11,7 @@
   <packaging>pom</packaging>
 
   <name>Pharos</name>
-  <description>Service discovery and coordination over a Raft cluster that speaks etcd's v3 API.</description>
+  <description>Service discovery and coordination over a Raft cluster that implements etcd's v3 API.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -64,7 +64,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The project has no public home yet. A release refuses these placeholders; see docs/internals/releasing.md. -->
+    <!-- The project has no public home yet. A release rejects these placeholders; see docs/internals/releasing.md. -->
     <pharos.url>https://example.org/pharos</pharos.url>
     <pharos.maintainer>The Pharos authors &lt;pharos@example.org&gt;</pharos.maintainer>
 
@@ -687,7 +687,7 @@
         <test.records>${maven.multiModuleProjectDirectory}/target/checks/test-records</test.records>
       </properties>
       <build>
-        <!-- A separate folder, so that the unchecked classes of the normal build are not reused. -->
+        <!-- A separate directory, so that the unchecked classes of the normal build are not reused. -->
         <directory>${project.basedir}/target/checks</directory>
         <plugins>
           <plugin>
@@ -771,7 +771,7 @@
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
       </properties>
       <build>
-        <!-- A separate folder, so that the normal build doesn't reuse classes that have warnings. -->
+        <!-- A separate directory, so that the normal build doesn't reuse classes that have warnings. -->
         <directory>${project.basedir}/target/quick</directory>
         <plugins>
           <!-- Source jars, for the editors of users who install the libraries. The launchers' build ends before this

@@ -1,5 +1,5 @@
 site_name: Pharos
-site_description: A service registry and lock service for Java applications that speaks etcd's API.
+site_description: A service registry and lock service for Java applications that implements etcd's API.
 docs_dir: ../../docs
 site_dir: ../../target/site
 hooks:

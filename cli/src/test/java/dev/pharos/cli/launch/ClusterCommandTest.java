@@ -166,7 +166,7 @@ class ClusterCommandTest {
     void the_help_leads_to_a_drained_instance() throws Exception {
         String help = Files.readString(Launcher.SCRIPT.resolveSibling("libexec/help"));
         // A user sees the registration before going on.
-        String lines = help.substring(help.indexOf("Try it:\n") + "Try it:\n".length())
+        String lines = help.substring(help.indexOf("Example:\n") + "Example:\n".length())
                 .replace("pharos services list orders", "until pharos services list orders; do kill -0 $!; done");
         try (ClusterShell shell = ClusterShell.in(folder)) {
             shell.set("PATH", folder.resolve("bin") + ":/usr/bin:/bin");

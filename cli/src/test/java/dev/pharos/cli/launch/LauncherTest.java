@@ -129,12 +129,12 @@ class LauncherTest {
     void a_java_that_is_missing_or_too_old_is_named() throws IOException, InterruptedException {
         Path script = distribution();
         Path old = Launcher.java(folder.resolve("jdk"), "11.0.2");
-        Map.of(old.toString(), "Java 11.0.2", "/none", "no Java").forEach((home, found) -> {
+        Map.of(old.toString(), "Java 11.0.2", "/none", "no Java runtime").forEach((home, found) -> {
             Ended ended = run(script, Map.of("JAVA_HOME", home));
             assertThat(ended.exitCode()).isEqualTo(1);
             assertThat(ended.err())
-                    .isEqualTo("pharos: JAVA_HOME=" + home + " is " + found
-                            + ", and Java 17 or later is needed: set JAVA_HOME to one, or unset it\n");
+                    .isEqualTo("pharos: JAVA_HOME=" + home + " contains " + found
+                            + ", but Pharos requires Java 17 or later: correct or unset JAVA_HOME\n");
         });
     }
 
@@ -285,6 +285,6 @@ class LauncherTest {
                 Map.of("JAVA_HOME", Launcher.java(folder.resolve("jdk"), "17").toString(), "PATH", tools.toString());
         Ended ended = Launcher.run(script, folder, environment);
         assertThat(ended.exitCode()).isEqualTo(1);
-        assertThat(ended.err()).contains("there is no Maven (mvn) in PATH", "apt-get install maven");
+        assertThat(ended.err()).contains("Maven (mvn) is not in PATH", "apt-get install maven");
     }
 }

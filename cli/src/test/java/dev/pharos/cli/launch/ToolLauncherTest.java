@@ -85,7 +85,8 @@ final class ToolLauncherTest {
         Path home = java("11.0.2");
         Ended result = run(Map.of("JAVA_HOME", home.toString()), unpacked(tool));
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).startsWith(tool + ": JAVA_HOME=" + home + " is Java 11.0.2, and Java 17 or later");
+        assertThat(result.err())
+                .startsWith(tool + ": JAVA_HOME=" + home + " contains Java 11.0.2, but Pharos requires");
     }
 
     @ParameterizedTest
