@@ -5,8 +5,8 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Target;
 
 /**
- * Marks what is public only because another package of Pharos needs it. Like the packages named {@code internal}, it
- * may change in any release.
+ * Marks an element that is public only because another Pharos package needs it. Like the packages named
+ * {@code internal}, the element may change in any release.
  */
 @Documented
 @Target({ElementType.TYPE, ElementType.CONSTRUCTOR, ElementType.METHOD})

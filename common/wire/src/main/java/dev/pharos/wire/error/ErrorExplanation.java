@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An explanation for people that accompanies an error. Clients compare etcd's error texts literally, so it travels in
+ * A human-readable explanation of an error. Clients compare etcd's error messages literally, so it is sent in
  * the details of the gRPC status, as a {@code google.rpc.LocalizedMessage}. The three messages are encoded by their
  * field numbers, because their generated classes come in a jar of 3 MB.
  *
@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class ErrorExplanation {
-    /** Begins the description of a request that a quota has rejected. */
+    /** The prefix of the status description for a request that exceeds a quota. */
     public static final String QUOTA_EXCEEDED = "quota exceeded: ";
 
-    /** Begins the description of a rejected request that may be accepted a moment later. */
+    /** The prefix of the status description for a request that exceeds a rate limit and may be retried. */
     public static final String RATE_EXCEEDED = "rate limit exceeded: ";
 
     private static final Metadata.Key<byte[]> DETAILS =

@@ -3,7 +3,7 @@ package dev.pharos.wire.internal;
 import io.grpc.Metadata;
 import java.time.Duration;
 
-/** Metadata of calls that clients, the agent and servers agree on. Their value is {@code true}. */
+/** The gRPC headers that clients, the agent and servers share. The value of a set header is {@code true}. */
 public final class CallHeaders {
 
     /** The call must fail if the member has no leader. */
@@ -11,8 +11,8 @@ public final class CallHeaders {
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
-     * The watch stream is to get a progress notification for all its watches every {@link #CONFIRMATION_INTERVAL}, if
-     * it has been sent everything that the cluster had committed just before. etcd ignores this.
+     * Requests a progress notification for all watches of the stream every {@link #CONFIRMATION_INTERVAL}, provided
+     * that the stream has received everything that the cluster had just committed. etcd ignores this header.
      */
     public static final Metadata.Key<String> CONFIRMATIONS =
             Metadata.Key.of("pharos-confirmations", Metadata.ASCII_STRING_MARSHALLER);

@@ -18,8 +18,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one way to start work whose future nobody waits for. A future keeps the exception of its callback, so a bug in an
- * ignored one would leave no trace.
+ * Logs the failures of futures that no caller waits for. A future captures the exception of its callback, so a bug in
+ * the callback of an ignored future would otherwise leave no trace.
  *
  * <p>An exception of a callback or a periodic task is logged as a warning. So is a detached future that fails with an
  * error or an unchecked exception of the JDK, which indicates a bug. Failures that are part of normal operation, such
@@ -49,7 +49,7 @@ public final class DetachedFutures {
         }
     }
 
-    /** Like {@code whenComplete} at the end of a chain. The callback handles failures, so only its own are logged. */
+    /** Like {@code whenComplete} at the end of a chain. Logs only the exceptions that the callback itself throws. */
     public static <T> void whenDone(CompletionStage<T> stage, BiConsumer<? super T, ? super Throwable> callback) {
         CompletionStage<T> unused =
                 stage.whenComplete((result, failure) -> runAndLog(() -> callback.accept(result, failure)));
@@ -92,7 +92,7 @@ public final class DetachedFutures {
     }
 
     private static void log(Throwable failure, boolean isUnexpected) {
-        LOG.log(isUnexpected ? Level.WARNING : Level.DEBUG, "a background task has failed", failure);
+        LOG.log(isUnexpected ? Level.WARNING : Level.DEBUG, "a background task failed", failure);
     }
 
     private static boolean isShutdown(Throwable failure) {

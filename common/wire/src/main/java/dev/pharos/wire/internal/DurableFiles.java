@@ -29,33 +29,33 @@ public final class DurableFiles {
     }
 
     /**
-     * Creates or replaces a file, through a hidden one beside it. Only one writer at a time may do so.
+     * Creates or replaces a file by renaming a hidden temporary file. Concurrent writers are not supported.
      *
      * @param attributes of the new file, such as its permissions
      */
     public static void replace(Path file, Content content, FileAttribute<?>... attributes) throws IOException {
-        Path draft = file.resolveSibling("." + file.getFileName() + ".new");
-        Files.deleteIfExists(draft);
-        try (FileChannel channel =
-                FileChannel.open(draft, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
+        Path temporary = file.resolveSibling("." + file.getFileName() + ".new");
+        Files.deleteIfExists(temporary);
+        try (FileChannel channel = FileChannel.open(
+                temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
             OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
             content.writeTo(out);
             out.flush();
             channel.force(true);
         }
-        rename(draft, file);
+        rename(temporary, file);
     }
 
-    /** Renames a file or folder, whose content must be on disk already. An existing file is replaced. */
+    /** Renames a file or directory, whose content must already be on disk. An existing file is replaced. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         syncDirectory(to.resolveSibling("."));
     }
 
-    /** Puts the names in a folder on disk. Windows can't open a folder, and its file system doesn't need this. */
-    public static void syncDirectory(Path folder) throws IOException {
+    /** Syncs the entries of a directory to disk. Windows cannot open a directory, and does not need the sync. */
+    public static void syncDirectory(Path directory) throws IOException {
         if (File.separatorChar == '/') {
-            try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
                 channel.force(true);
             }
         }

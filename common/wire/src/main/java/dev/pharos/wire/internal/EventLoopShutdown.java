@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Stops event loops promptly and closes all their sockets.
  *
- * <p>{@code shutdownGracefully} without a quiet period is not enough. A loop of Netty 4.2 closes its channels before
- * it runs its tasks, and checks afterwards whether it may end. If the shutdown begins during a task, the loop ends with
+ * <p>{@code shutdownGracefully} without a quiet period is not enough. A loop of Netty 4.2 closes its channels before it
+ * runs its tasks, and checks afterwards whether it may exit. If the shutdown begins during a task, the loop exits with
  * its sockets open, and a listener keeps its port. A shutdown hook and the shortest quiet period force one more round.
  */
 public final class EventLoopShutdown {
@@ -24,7 +24,7 @@ public final class EventLoopShutdown {
         Future<?> unusedEnd = shutDown(group);
     }
 
-    /** Starts the shutdown and waits a few seconds for its end. Idempotent. */
+    /** Starts the shutdown and waits a few seconds for it to complete. Idempotent. */
     public static void complete(EventLoopGroup group) {
         shutDown(group).awaitUninterruptibly(TIMEOUT.multipliedBy(10).toMillis());
     }

@@ -20,7 +20,7 @@ public final class ExponentialBackoff {
         }
     }
 
-    /** Returns the delay before the next attempt, and doubles the one after it. */
+    /** Returns the delay before the next attempt, and doubles the following delay. */
     public Duration nextDelay() {
         long nanos = nextNanos;
         nextNanos = nanos > maxNanos / 2 ? maxNanos : 2 * nanos;
@@ -36,7 +36,7 @@ public final class ExponentialBackoff {
         return (long) half + random.nextInt(half + 1);
     }
 
-    /** Skips the delays that are shorter than this one. The maximum still applies. */
+    /** Skips the delays that are shorter than the given delay. The maximum still applies. */
     public void skipTo(Duration delay) {
         nextNanos = Math.max(nextNanos, Math.min(delay.toNanos(), maxNanos));
     }

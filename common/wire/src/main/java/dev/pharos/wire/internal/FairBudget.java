@@ -14,26 +14,27 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A memory budget that tenants share, so that the one that overdraws is rejected and the others continue. Thread-safe.
+ * A memory budget that tenants share. A tenant that exceeds its share is rejected without affecting the others.
+ * Thread-safe.
  *
- * <p><b>Shares.</b> An eighth is reserved for tenants that hold at most a thousandth. Of the rest, a tenant may hold
- * three quarters of what the others leave, or all of it with a single charge. So one tenant alone gets two thirds, and
- * it takes more than a hundred to leave nothing. The connections of a tenant divide its share by the same rule.
- * Addresses are cheap, so all strangers count as one tenant. So do all anonymous tenants, which get a sixteenth at
- * most.
+ * <p><b>Shares.</b> One eighth of the budget is reserved for tenants that hold at most a thousandth. Of the rest, a
+ * tenant may hold three quarters of what the other tenants leave free, or all of that with a single charge. A single
+ * tenant therefore gets two thirds, and exhausting the budget takes more than a hundred tenants. The connections of a
+ * tenant divide its share by the same rule. Addresses are easy to obtain, so all strangers count as one tenant. All
+ * anonymous tenants also count as one tenant, which gets at most a sixteenth.
  *
  * <p><b>Parent.</b> A budget that a {@code HeapBudget} has created also charges everything to the pool of its process,
- * in which tenants have shares by the same rule. A charge must fit into both. The pool also has memory that was
- * never admitted, and it shrinks, so the reserve may be in use. A tenant can therefore always get a quarter of what the
- * others really leave, apart from the last 1/32.
+ * in which tenants have shares by the same rule. A charge must fit into both. The pool can shrink, and also contains
+ * memory that bypassed admission, so the reserve may be in use. A tenant can therefore always get a quarter of what the
+ * other tenants actually leave free, apart from the last 1/32.
  *
- * <p><b>Eviction.</b> Some memory cannot be refused, because it is in use by the time it is known, and the pool shrinks
- * when the store grows. An account may therefore name an action that frees its memory. {@link #evictDownTo} runs those
- * actions, beginning with the largest accounts of the tenants that hold the most.
+ * <p><b>Eviction.</b> Some charges cannot be rejected, because the memory is already in use when its size becomes
+ * known, and the pool shrinks when the store grows. An account may therefore name an action that frees its memory.
+ * {@link #evictDownTo} runs those actions, beginning with the largest accounts of the tenants that hold the most.
  *
  * <p><b>State.</b> The shares form a tree: the budget, its tenants, their connections. A share exists only while it
- * holds something, so idle tenants cost nothing. One lock covers a pool and all its budgets, because a charge must
- * enter two trees or none. Eviction actions and reports of refusals run outside of it.
+ * holds something, so idle tenants cost nothing. One lock covers a pool and all its budgets, because a charge must be
+ * added to both trees atomically. Eviction actions and rejection callbacks run without the lock.
  */
 public final class FairBudget {
     private static final int RESERVE_DIVISOR = 8;
@@ -47,10 +48,10 @@ public final class FairBudget {
     private final Share root;
     private final Consumer<Tenant> onRejection;
 
-    /** What each tenant of a pool may hold, however much the others do; 0 for other budgets. */
+    /** The guaranteed share of each tenant of a pool, regardless of other tenants; 0 for other budgets. */
     private final long minShareBytes;
 
-    /** The accounts that hold memory and can free it, oldest first. A pool has those of all its budgets. */
+    /** The accounts that hold memory and can free it, oldest first. A pool lists the accounts of all its budgets. */
     private final Set<Account> evictable = new LinkedHashSet<>();
 
     /** Creates a budget without a parent, for memory outside the heap or within a part of a memory plan. */
@@ -76,7 +77,7 @@ public final class FairBudget {
         return new Account(tenant, null);
     }
 
-    /** Opens an account for one of a tenant's connections, which any object can stand for. */
+    /** Opens an account for one of a tenant's connections. Any object can identify the connection. */
     public Account open(Tenant tenant, Object connection) {
         return new Account(tenant, connection);
     }
@@ -133,7 +134,7 @@ public final class FairBudget {
         try {
             action.run();
         } catch (RuntimeException failure) {
-            System.getLogger(FairBudget.class.getName()).log(System.Logger.Level.DEBUG, "could not evict", failure);
+            System.getLogger(FairBudget.class.getName()).log(System.Logger.Level.DEBUG, "eviction failed", failure);
         }
     }
 
@@ -168,12 +169,12 @@ public final class FairBudget {
         return tenant.isAnonymous() || tenant.kind() == Tenant.Kind.STRANGER;
     }
 
-    /** The caller must {@link Share#add} something to a new share, if only 0, which removes it if it stays empty. */
+    /** The caller must call {@link Share#add} on the result, even with 0, so that an empty share is removed. */
     private Share shareOf(Tenant tenant) {
         return isGrouped(tenant) ? groupOf(tenant).child(tenant) : groupOf(tenant);
     }
 
-    /** What a tenant or a connection holds. It exists only while that is more than nothing. */
+    /** The memory that a tenant or a connection holds. A share exists only while it is not empty. */
     private final class Share {
         final @Nullable Share parent;
         final Object key;
@@ -232,7 +233,7 @@ public final class FairBudget {
         }
     }
 
-    /** What one call, stream or response holds. After it is closed, it takes every charge and counts nothing. */
+    /** The memory that one call, stream or response holds. A closed account accepts and ignores every charge. */
     public final class Account implements AutoCloseable {
         private final @Nullable Object connection;
         private volatile Tenant tenant;
@@ -253,7 +254,7 @@ public final class FairBudget {
             return tenant;
         }
 
-        /** The caller must {@link #add} something, if only 0, which removes the shares that stay empty. */
+        /** The caller must then call {@link #add}, even with 0, so that empty shares are removed. */
         private Share share() {
             if (share == null) {
                 share = connection == null ? shareOf(tenant) : shareOf(tenant).child(connection);
@@ -307,7 +308,7 @@ public final class FairBudget {
             return this;
         }
 
-        /** Lets this account be evicted in the same way as another one, for memory that is freed with that one's. */
+        /** Uses the eviction action of another account, for memory that the same action frees. */
         public Account evictableWith(Account other) {
             eviction = other.eviction;
             return this;
@@ -336,7 +337,7 @@ public final class FairBudget {
             return hasRoom;
         }
 
-        /** Charges for something that exists already, also beyond the share. */
+        /** Charges for memory that is already in use, even if the charge exceeds the share. */
         public void charge(long bytes) {
             synchronized (lock) {
                 add(bytes);
@@ -347,7 +348,7 @@ public final class FairBudget {
             charge(-bytes);
         }
 
-        /** Whether the tenant or the connection holds more than its share. What others overdraw doesn't count. */
+        /** Whether the tenant or the connection holds more than its share. The excess of other tenants is ignored. */
         public boolean isOverdrawn() {
             synchronized (lock) {
                 boolean isOverdrawn = share().isOverdrawn() || (shareOfPool != null && shareOfPool.isOverdrawn());
@@ -356,7 +357,7 @@ public final class FairBudget {
             }
         }
 
-        /** Charges another tenant with all that the account holds, now and later. */
+        /** Transfers the current and all future charges of this account to another tenant. */
         public void moveTo(Tenant other) {
             synchronized (lock) {
                 long bytes = heldBytes;

@@ -6,7 +6,7 @@ import io.grpc.Status;
 public final class GatewayHttpStatus {
     private GatewayHttpStatus() {}
 
-    /** The HTTP status for a gRPC code. A cancelled call is 499; gateways up to 3.5 answer 408. */
+    /** The HTTP status for a gRPC code. A cancelled call is 499; gateways up to 3.5 return 408. */
     public static int of(Status.Code code) {
         return switch (code) {
             case OK -> 200;

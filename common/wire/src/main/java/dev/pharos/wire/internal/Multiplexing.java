@@ -5,20 +5,20 @@ import io.grpc.KnownLength;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 
-/** What clients and servers agree on for the stream {@code pharospb.Calls/Multiplex}. */
+/** The constants that clients and servers share for the stream {@code pharospb.Calls/Multiplex}. */
 public final class Multiplexing {
-    /** The package of the calls that etcd lacks, as the names of methods begin. */
+    /** The prefix of the names of all methods that Pharos adds to etcd's API. */
     public static final String OWN_METHODS = "pharospb.";
 
-    /** The most bytes of items, with their keys, that one claim gets. A server sends that much without a budget. */
+    /** The maximum size of the items and keys of one claim. A server sends this much without charging a budget. */
     public static final int MAX_CLAIM_BYTES = 3968;
 
-    /** The most items that one claim gets. */
+    /** The maximum number of items in one claim. */
     public static final int MAX_CLAIM_ITEMS = 32;
 
     public static final int MAX_BATCH_CALLS = 128;
 
-    /** Senders end a batch at about this size. It is also the longest part of a response. */
+    /** The approximate maximum size of a batch, and the maximum size of one part of a response. */
     public static final int BATCH_BYTES = 32 * 1024;
 
     private Multiplexing() {}

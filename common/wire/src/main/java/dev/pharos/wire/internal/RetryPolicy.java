@@ -5,7 +5,7 @@ import io.grpc.Status;
 import java.util.Set;
 
 /**
- * Which failed calls the Go client retries, by the kind of call. Logging in again is not part of it, see
+ * Which failed calls the Go client retries, by the kind of call. For retries after a new login, see
  * {@link EtcdError#wantsNewToken}.
  */
 public enum RetryPolicy {
@@ -31,7 +31,7 @@ public enum RetryPolicy {
         }
     };
 
-    /** The failure of a request that was never sent. Clients also repeat writes after it. */
+    /** The failure of a request that was never sent. Clients retry even writes after this failure. */
     public static final Status NO_CONNECTION = Status.UNAVAILABLE.withDescription("there is no connection available");
 
     private static final Set<String> NEVER_SENT = Set.of("there is no address available", textOf(NO_CONNECTION));

@@ -132,7 +132,7 @@ public enum Rpc {
     HEALTH_WATCH("grpc.health.v1.Health/Watch", READ, PUBLIC, WAITS, LOCAL),
     REFLECTION("grpc.reflection.v1.ServerReflection/ServerReflectionInfo", READ, PUBLIC, LOCAL);
 
-    /** What a method changes. */
+    /** The effect of a method. */
     public enum Effect {
         /** It changes nothing that a client can see, so a lost response leaves no outcome unknown. */
         READ,
@@ -140,7 +140,7 @@ public enum Rpc {
         /** It proposes entries to the Raft log. */
         WRITE,
 
-        /** The request decides; see {@link Rpc#writes}. */
+        /** The effect depends on the request; see {@link Rpc#writes}. */
         READ_OR_WRITE,
 
         /** It has an effect that is not an entry in the Raft log, such as the renewal of a lease. */
@@ -152,10 +152,10 @@ public enum Rpc {
      * the request's {@link Footprint}, and a write always needs a user.
      */
     public enum Requirement {
-        /** Anybody may send a short request. */
+        /** Any client may send a short request. */
         PUBLIC,
 
-        /** The footprint alone decides. */
+        /** Only the permissions for the footprint are required. */
         FOOTPRINT,
         USER,
 
@@ -169,13 +169,13 @@ public enum Rpc {
         /** The response may wait for other clients or members, so a late response does not indicate a problem. */
         WAITS,
 
-        /** The stream {@link Rpc#MULTIPLEX} carries it. */
+        /** The stream {@link Rpc#MULTIPLEX} can carry the method. */
         MULTIPLEXED,
 
-        /** Learners serve it. They reject the linearizable form of a range themselves. */
+        /** Learners serve the method. They reject the linearizable form of a range themselves. */
         ON_LEARNER,
 
-        /** A member accepts it without a leader. */
+        /** A member accepts the method without a leader. */
         LOCAL
     }
 
@@ -197,7 +197,7 @@ public enum Rpc {
 
         default void readRole(String name) {}
 
-        /** A key that is attached to a lease takes part in deciding who may revoke it, so the lease counts, too. */
+        /** The keys of a lease determine who may revoke the lease, so attaching a key is a write to the lease. */
         default void put(PutRequest put) {
             KeyRange key = single(put.getKey());
             writeKeys(key);
@@ -271,12 +271,12 @@ public enum Rpc {
         return fullName.equals(method.getFullMethodName());
     }
 
-    /** Returns whether the call waits without holding anything, so that it can be repeated on another member. */
+    /** Returns whether the call waits without holding anything, so that it can be retried on another member. */
     public boolean isWaitingRead() {
         return effect == READ && has(WAITS);
     }
 
-    /** Returns whether a request of this method enters the Raft log. As in etcd, a nested transaction does. */
+    /** Returns whether a request of this method enters the Raft log. As in etcd, nested transactions always do. */
     public boolean writes(Object request) {
         if (this == TXN) {
             TxnRequest txn = (TxnRequest) request;
@@ -294,7 +294,7 @@ public enum Rpc {
         return true;
     }
 
-    /** Returns whether a member answers a request of this method even if it has no leader. */
+    /** Returns whether a member serves a request of this method even if it has no leader. */
     public boolean isLocal(Object request) {
         if (this == RANGE) {
             return ((RangeRequest) request).getSerializable();

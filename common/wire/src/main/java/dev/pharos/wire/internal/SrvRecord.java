@@ -28,7 +28,7 @@ public record SrvRecord(int priority, int weight, int port, String host) {
     static SrvRecord parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("no SRV record: " + text);
+            throw new IllegalArgumentException("malformed SRV record: " + text);
         }
         return new SrvRecord(
                 Integer.parseInt(parts.group(1)),

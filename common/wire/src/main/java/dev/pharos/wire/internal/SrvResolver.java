@@ -16,7 +16,7 @@ import javax.naming.directory.InitialDirContext;
 
 /**
  * Looks up DNS SRV records through the DNS provider of the JDK. Thread-safe. A lookup blocks until a name server
- * answers, or fails after some seconds for each name server.
+ * responds, or fails after some seconds for each name server.
  *
  * <pre>
  *   _etcd-server-ssl[-NAME]._tcp.DOMAIN    peer addresses of the members, with TLS
@@ -27,8 +27,8 @@ import javax.naming.directory.InitialDirContext;
  */
 public final class SrvResolver {
     /**
-     * The system property with the name servers to ask, {@code host:port,host:port}. The default is those of the
-     * system.
+     * The system property with the name servers to query, as {@code host:port,host:port}. By default, the name servers
+     * of the system are used.
      */
     private static final String PROPERTY = "pharos.name-servers";
 
@@ -68,7 +68,7 @@ public final class SrvResolver {
                                 .collect(Collectors.joining(" ")));
     }
 
-    /** The service has no SRV record, or no name server answered. */
+    /** The service has no SRV record, or no name server responded. */
     public static final class SrvLookupException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -80,7 +80,7 @@ public final class SrvResolver {
     /**
      * Looks up the records of a service such as {@code _service._tcp.example.org}, sorted by priority and weight.
      *
-     * @throws SrvLookupException if there is no record, or no name server answers
+     * @throws SrvLookupException if there is no record, or no name server responds
      */
     public List<SrvRecord> places(String service) throws SrvLookupException {
         String name = service.endsWith(".") ? service.substring(0, service.length() - 1) : service;
@@ -88,7 +88,7 @@ public final class SrvResolver {
             throw new SrvLookupException(name, "no such host");
         }
         try {
-            List<SrvRecord> found = ask(name);
+            List<SrvRecord> found = query(name);
             if (found.isEmpty()) {
                 throw new SrvLookupException(name, "no such host");
             }
@@ -103,9 +103,9 @@ public final class SrvResolver {
         }
     }
 
-    // The context belongs to the DNS provider and returns only texts, so no remote object can be loaded.
+    // The context belongs to the DNS provider and returns only strings, so no remote object can be loaded.
     @SuppressWarnings("BanJNDI")
-    private List<SrvRecord> ask(String name) throws NamingException {
+    private List<SrvRecord> query(String name) throws NamingException {
         List<SrvRecord> found = new ArrayList<>();
         DirContext servers = new InitialDirContext(environment);
         try {

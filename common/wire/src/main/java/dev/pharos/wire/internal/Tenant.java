@@ -4,12 +4,12 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Whoever is charged for what a server holds: a user, or else the address of a client. */
+/** The party that a server charges for resources: a user, or the address of a client that has no user. */
 public record Tenant(Kind kind, String name) {
     /** The server itself. */
     public static final Tenant SERVER = new Tenant(Kind.ADDRESS, "server");
 
-    /** What the name of a tenant stands for. */
+    /** The type of a tenant's name. */
     public enum Kind {
         USER,
         /** An address, while authentication is disabled or during a login. */
@@ -21,7 +21,7 @@ public record Tenant(Kind kind, String name) {
         /** The address of a connection on which no user or address has been charged for a call yet. */
         STRANGER,
 
-        /** The connections of another tenant. They have a share of their own, so that they leave room for its calls. */
+        /** The connections of another tenant. They have a separate share, so that they cannot crowd out its calls. */
         CONNECTIONS
     }
 
@@ -47,7 +47,7 @@ public record Tenant(Kind kind, String name) {
             case USER -> "user \"" + name + "\"";
             case CONNECTIONS -> "the connections of " + name;
             case ADDRESS, STRANGER -> "address " + name;
-            case ANONYMOUS -> "address " + name + " without a user";
+            case ANONYMOUS -> "address " + name + " (unauthenticated)";
         };
     }
 }

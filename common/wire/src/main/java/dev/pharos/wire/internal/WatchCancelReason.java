@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The reasons why a server refuses to create a watch. The stream stays open: the response is marked as created and
- * canceled, and contains this text. When a compaction cancels a watch later, the response has no text but a compact
+ * The reasons why a server rejects the creation of a watch. The stream stays open: the response is marked as created
+ * and canceled, and contains this text. When a compaction cancels a watch later, the response has no text but a compact
  * revision.
  */
 public enum WatchCancelReason {

@@ -1,5 +1,5 @@
 /**
- * What clients and members share besides the messages: {@link Rpc}, the table of all methods; headers and retries;
+ * Code that clients and members share: {@link Rpc}, the table of all methods; headers and retries;
  * the lookup of SRV records; and the notations of Go programs.
  */
 @NullMarked

@@ -14,11 +14,11 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * How a program connects with TLS: the PEM files, and what it demands of the server.
+ * The TLS settings of a client: its PEM files, and how it verifies the server.
  *
- * @param authorities the CAs to trust; by default those of the JVM
- * @param certificate shown to the server; requires {@code key}
- * @param serverName what the server's certificate must name; by default the host that is dialled
+ * @param authorities the CAs to trust; by default the CAs of the JVM
+ * @param certificate presented to the server; requires {@code key}
+ * @param serverName the host name that the server's certificate must contain; by default the host that is dialled
  */
 public record ClientTls(
         Optional<Path> authorities,
@@ -28,7 +28,7 @@ public record ClientTls(
         Optional<String> serverName) {
     public ClientTls {
         if (certificate.isPresent() != key.isPresent()) {
-            throw new IllegalArgumentException("a client certificate requires a key, and the other way round");
+            throw new IllegalArgumentException("a client certificate and its key must be specified together");
         }
     }
 
@@ -75,7 +75,7 @@ public record ClientTls(
             // PKCS #12 would spend thousands of hash rounds on a key that never leaves the memory.
             return builder.keyStoreType("JKS").build();
         } catch (SSLException unusable) {
-            throw new IllegalArgumentException("TLS can't be set up: " + unusable.getMessage(), unusable);
+            throw new IllegalArgumentException("cannot initialize TLS: " + unusable.getMessage(), unusable);
         }
     }
 }

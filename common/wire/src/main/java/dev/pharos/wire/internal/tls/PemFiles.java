@@ -97,12 +97,13 @@ public final class PemFiles {
             List<CRL> lists = List.copyOf(
                     CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(read(file))));
             if (lists.isEmpty()) {
-                throw new CRLException("it is empty");
+                throw new CRLException("the file is empty");
             }
             return lists;
         } catch (GeneralSecurityException malformed) {
             throw new IllegalArgumentException(
-                    file + " is not a revocation list in PEM or DER: " + malformed.getMessage(), malformed);
+                    file + " is not a certificate revocation list in PEM or DER format: " + malformed.getMessage(),
+                    malformed);
         }
     }
 
@@ -147,7 +148,7 @@ public final class PemFiles {
         } catch (GeneralSecurityException malformed) {
             throw new IllegalArgumentException(
                     "x509: malformed certificate (" + malformed.getMessage()
-                            + "); check it with \"openssl x509 -text\", and issue it again as X.509 version 3",
+                            + "); inspect it with \"openssl x509 -text\", and reissue it as X.509 version 3",
                     malformed);
         }
     }

@@ -17,14 +17,14 @@ import java.util.stream.Collectors;
  * Thread-safe.
  */
 public final class ReloadingFiles<T> {
-    /** A failure may have a cause outside of the files, such as too many open ones. */
+    /** A failure may have a cause outside of the files, such as too many open files. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final List<Path> files;
     private final Supplier<T> loader;
     private final Consumer<String> onFailure;
 
-    /** Of the files that were tried last. */
+    /** The versions of the files at the last attempt to load them. */
     private List<Object> loadedVersions;
 
     private long triedNanos;

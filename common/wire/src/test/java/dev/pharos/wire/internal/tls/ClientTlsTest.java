@@ -12,6 +12,6 @@ final class ClientTlsTest {
         Optional<Path> certificate = Optional.of(Path.of("client.pem"));
 
         assertThatThrownBy(() -> new ClientTls(Optional.empty(), certificate, Optional.empty(), true, Optional.empty()))
-                .hasMessageContaining("requires a key");
+                .hasMessageContaining("must be specified together");
     }
 }

@@ -29,7 +29,7 @@ final class PemFilesTest {
     private static TestCertificate other;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeAll
     static void createCertificates(@TempDir Path shared) throws InterruptedException {
@@ -40,7 +40,7 @@ final class PemFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC", "Ed25519"})
     void a_pkcs8_key_is_read(String algorithm) throws InterruptedException {
-        TestCertificate made = TestCertificate.create(folder, "made", algorithm, SUBJECTS);
+        TestCertificate made = TestCertificate.create(directory, "made", algorithm, SUBJECTS);
         Identity identity = PemFiles.loadIdentity(made.file(), made.key());
         assertThat(identity.chain()).hasSize(1);
         assertThat(identity.key().getFormat()).isEqualTo("PKCS#8");
@@ -51,8 +51,8 @@ final class PemFilesTest {
     void a_key_in_a_traditional_format_is_read(String algorithm, String title)
             throws IOException, InterruptedException {
         Prerequisites.program(OPENSSL.toString());
-        TestCertificate made = TestCertificate.create(folder, "made", algorithm, SUBJECTS);
-        Path old = folder.resolve("old.key");
+        TestCertificate made = TestCertificate.create(directory, "made", algorithm, SUBJECTS);
+        Path old = directory.resolve("old.key");
         Process openssl = new ProcessBuilder(
                         OPENSSL.toString(),
                         "pkey",
@@ -62,7 +62,7 @@ final class PemFilesTest {
                         "-out",
                         old.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("said").toFile())
+                .redirectOutput(directory.resolve("said").toFile())
                 .start();
         assertThat(openssl.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(old).content().startsWith("-----BEGIN " + title + "-----");
@@ -74,7 +74,7 @@ final class PemFilesTest {
 
     @Test
     void text_around_the_pem_blocks_is_ignored() throws IOException {
-        Path both = folder.resolve("both");
+        Path both = directory.resolve("both");
         Files.writeString(
                 both,
                 "Bag\n" + Files.readString(own.key()) + "\r\n" + Files.readString(own.file()) + "subject=x\n"
@@ -92,18 +92,19 @@ final class PemFilesTest {
 
     @Test
     void unusable_files_are_rejected_with_the_reason() throws IOException {
-        Path empty = Files.createFile(folder.resolve("empty"));
+        Path empty = Files.createFile(directory.resolve("empty"));
         Path torn = Files.writeString(
-                folder.resolve("torn"), Files.readString(own.file()).replaceFirst("\n.{20}", "\n"));
+                directory.resolve("torn"), Files.readString(own.file()).replaceFirst("\n.{20}", "\n"));
         Path odd = Files.writeString(
-                folder.resolve("odd"), "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n");
+                directory.resolve("odd"), "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n");
         assertThatThrownBy(() -> PemFiles.loadCertificates(empty)).hasMessage("no certificate found in " + empty);
-        assertThatThrownBy(() -> PemFiles.loadCertificates(folder.resolve("none")))
-                .hasMessage("open " + folder.resolve("none") + ": no such file or directory");
-        assertThatThrownBy(() -> PemFiles.loadCertificates(folder)).hasMessage("read " + folder + ": is a directory");
+        assertThatThrownBy(() -> PemFiles.loadCertificates(directory.resolve("none")))
+                .hasMessage("open " + directory.resolve("none") + ": no such file or directory");
+        assertThatThrownBy(() -> PemFiles.loadCertificates(directory))
+                .hasMessage("read " + directory + ": is a directory");
         assertThatThrownBy(() -> PemFiles.loadCertificates(torn))
                 .hasMessageStartingWith("x509: malformed certificate (")
-                .hasMessageContaining("issue it again");
+                .hasMessageContaining("reissue it");
         assertThatThrownBy(() -> PemFiles.loadIdentity(own.file(), empty))
                 .hasMessage("tls: failed to find any PEM data in key input");
         assertThatThrownBy(() -> PemFiles.loadIdentity(own.file(), odd)).hasMessage("tls: failed to parse private key");
