@@ -16,7 +16,7 @@ final class ImportFlagsTest {
             --site=a --import=a=h:1                              | import itself
             --site=b --import=a=h:1 --import=a=i:1               | two sources have the name a
             --site=b --import=h:1                                | needs a site and a value
-            --site=b --import=A=h:1                              | use small letters
+            --site=b --import=A=h:1                              | use lowercase letters
             --site=b --import-prefix=a=config/                   | add --import a=URLS
             --site=b --import=a=h:1 --import-prefix=a=sites/c/   | never exported again
             --site=b --import=a=h:1 --import-prefix=a=locks/x    | would not exclude anybody

@@ -135,7 +135,7 @@ final class ConfigCommandsTest {
 
         assertThat(client.kv().get(Get.prefix("config.history/").countOnly()).count())
                 .isEqualTo(2 * ConfigState.KEPT_VERSIONS);
-        assertThat(cluster.run("config rollback 2 --yes").err()).contains("the history has 3 to 52");
+        assertThat(cluster.run("config rollback 2 --yes").err()).contains("the history contains versions 3 to 52");
         assertThat(cluster.succeed("config diff 3 4")).contains("-days: 3\n+days: 4");
         cluster.succeed("config rollback 52 --yes");
         assertThat(stored()).isEqualTo(Map.of("config/orders.yml", "days: 51", "config/orders/days", "by hand"));

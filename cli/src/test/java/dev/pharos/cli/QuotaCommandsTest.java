@@ -197,7 +197,7 @@ final class QuotaCommandsTest {
                 .isInstanceOfSatisfying(
                         CallFailedException.class,
                         rejection -> assertThat(rejection.isTransient()).isTrue())
-                .hasMessageContaining("rate limit exceeded: prefix \"rate/\" has a limit of 10 for bytes a second");
+                .hasMessageContaining("rate limit exceeded: prefix \"rate/\" has a limit of 10 for bytes per second");
         other.kv().delete(Delete.key("rate/a"));
         Await.until(() -> row("prefixes", "rate/").get("rejected").getAsInt() == 1);
     }
@@ -356,7 +356,7 @@ final class QuotaCommandsTest {
                 "quota set prefix x/", "give a limit",
                 "quota set prefix x/ --bytes much", "--bytes takes a size such as 10MiB or none, not \"much\"",
                 "quota set prefix x/ --keys -1", "must not be negative",
-                "quota set address 10.0.0.1 --keys 1", "limit the bytes and keys of a prefix",
+                "quota set address 10.0.0.1 --keys 1", "an address quota cannot limit bytes or keys",
                 "quota remove user nobody", "there is no quota for user \"nobody\"",
                 "top --once --window day", "window must be one of minute, hour");
         for (var error : errors.entrySet()) {

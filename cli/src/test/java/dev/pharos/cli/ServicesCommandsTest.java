@@ -310,7 +310,8 @@ final class ServicesCommandsTest {
         client.kv().put("sites/far/discovery/orders/instances/x", "{host:'10.1.0.1',ports:{http:80}}");
         Stream.of(site.reportKey("discovery/"), site.freshKey("discovery/"), site.usableKey("discovery/"))
                 .forEach(key -> client.kv().put(key, report));
-        assertThat(run("settings", "orders", "failover=Far").err()).contains("failover must be up to 8 names of sites");
+        assertThat(run("settings", "orders", "failover=Far").err())
+                .contains("failover must be a list of up to 8 site names");
         runSuccessfully("settings", "orders", "failover=far");
         runSuccessfully("settings", "payments", "export=true");
 

@@ -213,7 +213,7 @@ final class SiteFailoverTest {
                         .withFilter(one -> one.attributes().version().equals("2")))))
                 .containsOnlyKeys("own");
         assertThat(view.sites().get(1).seenAfter(Duration.ofMinutes(1)).describe(Instant.now()))
-                .contains("stale", "doesn't answer");
+                .contains("stale", "is not responding");
     }
 
     @Test
@@ -233,7 +233,7 @@ final class SiteFailoverTest {
         assertThat(view.pick()).isEmpty();
         assertThat(view.explain().join()).hasMessageContaining("dropped, last confirmed");
         assertThat(discovery.service("orders", "x").explain().join())
-                .hasMessageContaining("site x: no link imports from it");
+                .hasMessageContaining("site x: no link imports from this site");
     }
 
     @Test

@@ -4,8 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How far consumers have followed a service: one that writes its own key, or all that are connected to a member. Stored
- * as {@code 57} or {@code 57 holding} for one, and as {@code 57 followers=300 holding=2} for several.
+ * The acknowledgement of either one consumer of a service, or all its consumers that are connected to one member.
+ * Stored as {@code 57} or {@code 57 holding} for one consumer, and as {@code 57 followers=300 holding=2} for several.
  *
  * @param revision the revision of the service that all of them have processed
  * @param holding how many of them keep instances that the registry has lost
@@ -20,7 +20,7 @@ public record ConsumerAck(long revision, int followers, int holding) {
         return new ConsumerAck(revision, 1, isHolding ? 1 : 0);
     }
 
-    /** Parses a stored acknowledgement. A malformed one counts as up to date, so that nobody waits for it. */
+    /** Parses a stored acknowledgement. A malformed value counts as up to date, so that it blocks no drain. */
     public static ConsumerAck parse(String value) {
         Matcher parts = FORMAT.matcher(value);
         if (!parts.matches()) {

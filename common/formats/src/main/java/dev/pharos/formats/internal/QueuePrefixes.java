@@ -1,6 +1,6 @@
 package dev.pharos.formats.internal;
 
-/** What follows the name of a work queue in those of its keys that the server knows, too. */
+/** The key segments that follow the name of a work queue, for the keys that the server also accesses. */
 public final class QueuePrefixes {
     public static final String ITEMS = "/i/";
     public static final String CLAIMS = "/c/";

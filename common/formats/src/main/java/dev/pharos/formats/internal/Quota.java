@@ -14,25 +14,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What an operator allows a user, an address or a prefix. It is stored as a JSON object of numbers in the key {@code
+ * The limits of a user, an address or a prefix. A quota is stored as a JSON object of numbers in the key {@code
  * pharos.quotas/KIND/NAME}. Immutable.
  */
 public record Quota(Subject subject, Map<Limit, Long> limits) {
     public static final Bytes KEYS = Bytes.fromUtf8("pharos.quotas/");
 
-    /** Members ignore the quotas after this many. */
+    /** The maximum number of quotas. Members ignore any further quotas. */
     public static final int MAX_COUNT = 1000;
 
     private static final int MAX_BYTES = 1024;
 
-    /** What can be limited. */
+    /** The resources that a quota can limit. */
     public enum Limit {
         BYTES("bytes"),
         KEYS("keys"),
         LEASES("leases"),
-        WATCHES("watches on each member"),
-        WRITES_PER_SECOND("writes a second"),
-        BYTES_PER_SECOND("bytes a second");
+        WATCHES("watches per member"),
+        WRITES_PER_SECOND("writes per second"),
+        BYTES_PER_SECOND("bytes per second");
 
         private final String unit;
 
@@ -50,10 +50,10 @@ public record Quota(Subject subject, Map<Limit, Long> limits) {
         }
     }
 
-    /** What the name of a subject stands for. */
+    /** The type of a subject's name. */
     public enum Kind {
         USER,
-        /** It only counts while authentication is disabled. */
+        /** Applies only while authentication is disabled. */
         ADDRESS,
         PREFIX;
 
@@ -90,24 +90,25 @@ public record Quota(Subject subject, Map<Limit, Long> limits) {
         }
     }
 
-    /** @throws IllegalArgumentException if a limit is negative, or doesn't suit the subject */
+    /** @throws IllegalArgumentException if a limit is negative, or does not apply to the kind of subject */
     public Quota {
         Map<Limit, Long> sorted = new EnumMap<>(Limit.class);
         sorted.putAll(limits);
         limits = Collections.unmodifiableMap(sorted);
         if (subject.name().length() > MAX_BYTES) {
-            throw new IllegalArgumentException("the name of a quota may have " + MAX_BYTES + " bytes at most");
+            throw new IllegalArgumentException("the name of a quota must not exceed " + MAX_BYTES + " bytes");
         }
         if (limits.values().stream().anyMatch(limit -> limit < 0)) {
             throw new IllegalArgumentException("a limit must not be negative");
         }
         if (subject.kind() == Kind.ADDRESS && (limits.containsKey(Limit.BYTES) || limits.containsKey(Limit.KEYS))) {
             throw new IllegalArgumentException(
-                    "the store doesn't know from which address a key came; limit the bytes and keys of a prefix");
+                    "an address quota cannot limit bytes or keys, because the store does not record which address"
+                            + " wrote a key; set these limits on a user or a prefix instead");
         }
     }
 
-    /** Reads a pair below {@link #KEYS}; empty if it is malformed. Limits of later versions are ignored. */
+    /** Decodes a key-value pair under {@link #KEYS}; empty if it is malformed. Limits of later versions are ignored. */
     public static Optional<Quota> decode(Bytes key, Bytes value) {
         try {
             Kind kind = Kind.named(key.slice(KEYS.length()).toUtf8().split("/", 2)[0])
@@ -134,15 +135,16 @@ public record Quota(Subject subject, Map<Limit, Long> limits) {
         return json;
     }
 
-    /** Returns a limit; the largest number if there is none. */
+    /** Returns a limit, or {@link Long#MAX_VALUE} if it is not set. */
     public long limit(Limit limit) {
         return limits.getOrDefault(limit, Long.MAX_VALUE);
     }
 
-    /** Returns the reason to refuse a request. It is not in the status' details, which etcd's clients don't show. */
+    /** Returns the status description of a rejection. Status details are not used, because etcd's clients hide them. */
     public String describeExcess(Limit limit) {
         return (limit.isRate() && limit(limit) > 0 ? ErrorExplanation.RATE_EXCEEDED : ErrorExplanation.QUOTA_EXCEEDED)
-                + subject + " has a limit of " + limit(limit) + " for " + limit.unit + "; see: pharos quota list";
+                + subject + " has a limit of " + limit(limit) + " for " + limit.unit
+                + "; run \"pharos quota list\" for details";
     }
 
     /** Returns the error for a request that was not proposed because of a limit. */

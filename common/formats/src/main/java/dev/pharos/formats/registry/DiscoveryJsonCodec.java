@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes the registry's values as JSON that people can read and write. Unknown fields are ignored, so that
- * newer programs can add some; missing ones have their defaults.
+ * newer versions can add fields. Missing fields have their defaults.
  *
  * @hidden
  */
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class DiscoveryJsonCodec {
     private static final int MAX_BYTES = 64 * 1024;
 
-    /** Of tags, metadata, ports and settings, each. Decoded, an entry of a few bytes takes about a hundred. */
+    /** Applies separately to tags, metadata, ports and settings. Even a tiny entry takes about 100 bytes of heap. */
     private static final int MAX_ENTRIES = 256;
 
-    /** What a registration and a link add to an instance: the reason of its health, and its site. */
+    /** The metadata that a registration and a link add to an instance: the reason for its health, and its site. */
     private static final int RESERVED_ENTRIES = 2;
 
     private static final int RESERVED_BYTES = 2048;
@@ -41,15 +41,15 @@ public final class DiscoveryJsonCodec {
     private DiscoveryJsonCodec() {}
 
     /**
-     * Checks that consumers will accept an instance, also when its health has been added.
+     * Checks that consumers will accept an instance, even after its health has been added.
      *
      * @throws IllegalArgumentException if it is too large
      */
     public static ServiceInstance requireReadable(ServiceInstance instance) {
-        requireFew("tags", instance.attributes().tags().size(), MAX_ENTRIES);
-        requireFew("ports", instance.ports().size(), MAX_ENTRIES);
-        requireFew("metadata entries", instance.attributes().metadata().size(), MAX_ENTRIES - RESERVED_ENTRIES);
-        requireFew("bytes", encode(instance).length(), MAX_BYTES - RESERVED_BYTES);
+        requireAtMost("tags", instance.attributes().tags().size(), MAX_ENTRIES);
+        requireAtMost("ports", instance.ports().size(), MAX_ENTRIES);
+        requireAtMost("metadata entries", instance.attributes().metadata().size(), MAX_ENTRIES - RESERVED_ENTRIES);
+        requireAtMost("bytes", encode(instance).length(), MAX_BYTES - RESERVED_BYTES);
         return instance;
     }
 
@@ -59,19 +59,19 @@ public final class DiscoveryJsonCodec {
      * @throws IllegalArgumentException if they are too large
      */
     public static ServiceSettings requireReadable(ServiceSettings settings) {
-        requireFew("settings", settings.values().size(), MAX_ENTRIES);
-        requireFew("bytes", encode(settings).length(), MAX_BYTES);
+        requireAtMost("settings", settings.values().size(), MAX_ENTRIES);
+        requireAtMost("bytes", encode(settings).length(), MAX_BYTES);
         return settings;
     }
 
-    private static void requireFew(String what, int count, int limit) {
+    private static void requireAtMost(String what, int count, int limit) {
         if (count > limit) {
             throw new IllegalArgumentException(
-                    "a record may have " + limit + " " + what + ", but this one has " + count);
+                    "a record may have at most " + limit + " " + what + ", but this record has " + count);
         }
     }
 
-    /** Returns about how much of the heap a decoded instance takes. */
+    /** Estimates the heap size of a decoded instance. */
     public static long heapBytes(ServiceInstance instance) {
         InstanceAttributes attributes = instance.attributes();
         return Stream.of(
@@ -185,7 +185,7 @@ public final class DiscoveryJsonCodec {
     private static InstanceAttributes attributes(JsonObject json) {
         Set<String> tags = new LinkedHashSet<>();
         if (json.has("tags")) {
-            requireFew("tags", json.getAsJsonArray("tags").size(), MAX_ENTRIES);
+            requireAtMost("tags", json.getAsJsonArray("tags").size(), MAX_ENTRIES);
             json.getAsJsonArray("tags").forEach(tag -> tags.add(tag.getAsString()));
         }
         return new InstanceAttributes(
@@ -222,7 +222,7 @@ public final class DiscoveryJsonCodec {
     private static <T> T decode(Bytes value, Function<JsonObject, T> decoder) {
         try {
             if (value.length() > MAX_BYTES) {
-                throw new IllegalArgumentException("more than " + MAX_BYTES + " bytes");
+                throw new IllegalArgumentException("the value exceeds " + MAX_BYTES + " bytes");
             }
             return decoder.apply(JsonParser.parseString(value.toUtf8()).getAsJsonObject());
         } catch (RuntimeException malformed) {
@@ -242,7 +242,7 @@ public final class DiscoveryJsonCodec {
     private static <T> Map<String, T> entries(@Nullable JsonObject object, Function<JsonElement, T> decoder) {
         Map<String, T> entries = new LinkedHashMap<>();
         if (object != null) {
-            requireFew("entries in one object", object.size(), MAX_ENTRIES);
+            requireAtMost("entries in one object", object.size(), MAX_ENTRIES);
             object.entrySet().forEach(entry -> entries.put(entry.getKey(), decoder.apply(entry.getValue())));
         }
         return entries;

@@ -8,10 +8,10 @@ import java.util.Optional;
  * The layout of the registry's keys, which any etcd client can read.
  *
  * <pre>
- *   FOLDER/SERVICE/instances/ID      what an instance registered; attached to its lease
- *   FOLDER/SERVICE/overrides/ID      an operator's override of it; permanent, or attached to a lease of its own
- *   FOLDER/SERVICE/settings          settings of the whole service
- *   FOLDER.followers/SERVICE/ID      the acknowledgement of a consumer, or of a member for its consumers; leased
+ *   PREFIX/SERVICE/instances/ID      the record of an instance; attached to its lease
+ *   PREFIX/SERVICE/overrides/ID      an operator's override; permanent, or attached to a lease of its own
+ *   PREFIX/SERVICE/settings          settings of the whole service
+ *   PREFIX.followers/SERVICE/ID      the acknowledgement of a consumer, or of a member for its consumers; leased
  * </pre>
  *
  * <p>Acknowledgements have a separate prefix because consumers write them whenever instances drain. With a shared
@@ -52,7 +52,8 @@ public record DiscoveryKeys(String folder) {
 
     public DiscoveryKeys {
         if (folder.isEmpty() || folder.endsWith("/")) {
-            throw new IllegalArgumentException("the folder must not be empty or end with a slash: \"" + folder + "\"");
+            throw new IllegalArgumentException(
+                    "the registry prefix must not be empty or end with a slash: \"" + folder + "\"");
         }
     }
 
@@ -131,7 +132,7 @@ public record DiscoveryKeys(String folder) {
     static void requireName(String what, String name) {
         if (name.isEmpty() || name.indexOf('/') >= 0) {
             throw new IllegalArgumentException(
-                    "the name of a " + what + " must not be empty or contain a slash: \"" + name + "\"");
+                    "the " + what + " name must not be empty or contain a slash: \"" + name + "\"");
         }
     }
 }

@@ -46,13 +46,13 @@ public record FailoverPolicy(
             DRAINED,
             SWITCH,
             "home",
-            new Rule("the name of a site, such as eu-1", SiteKeys::isName),
+            new Rule("a site name, such as eu-1", SiteKeys::isName),
             "failover",
-            new Rule("up to " + MAX_SITES + " names of sites, such as eu-1,us-1", FailoverPolicy::isSiteList),
+            new Rule("a list of up to " + MAX_SITES + " site names, such as eu-1,us-1", FailoverPolicy::isSiteList),
             "min-instances",
-            new Rule("a number from 1", text -> text.matches("[1-9]\\d{0,6}")),
+            new Rule("an integer between 1 and 9999999", text -> text.matches("[1-9]\\d{0,6}")),
             "return-time",
-            new Rule("a time such as 0s, 30s or 5m", text -> text.matches("\\d{1,4}[smh]")));
+            new Rule("a duration, such as 0s, 30s or 5m", text -> text.matches("\\d{1,4}[smh]")));
 
     private static boolean isSiteList(String text) {
         List<String> names = List.of(text.split(",", MAX_SITES + 1));
@@ -107,7 +107,7 @@ public record FailoverPolicy(
             return instances.stream().filter(one -> one.isAvailable() && !held.contains(one.id()));
         }
 
-        /** Returns the part of all calls that its registered instances can take, from 0 to 1. */
+        /** Returns the fraction of all calls that its registered instances can take, from 0 to 1. */
         private double capacity() {
             double present =
                     available().mapToDouble(one -> one.status().weightFactor()).sum();
@@ -124,28 +124,28 @@ public record FailoverPolicy(
             return link.filter(known -> known.state() != SiteLink.State.CURRENT).isPresent();
         }
 
-        /** Returns its capacity, or 0 if the other sites come first. */
+        /** Returns the capacity of the site, or 0 if the other sites take precedence. */
         public double preferredCapacity() {
             return policy.isDrained() || isStale() ? 0 : capacity();
         }
     }
 
     /**
-     * Where the calls go.
+     * The distribution of the calls among the sites.
      *
      * @param shares in the order of the sites. They add up to 1, unless no site has an instance that takes calls
-     * @param isCovered whether the registered instances can take all calls, so that held ones aren't needed
+     * @param isCovered whether the registered instances can take all calls, so that held instances are not needed
      * @hidden
      */
     @Internal
     public record Division(List<SiteShare> shares, boolean isCovered) {}
 
     /**
-     * Divides the calls. Each site in turn takes as many of the remaining ones as it has capacity for. If the capacity
-     * of all is too small, all are overloaded alike. If they have none, the last resorts are, in this order: drained
-     * sites, sites with a broken link, which may be gone, and held instances.
+     * Divides the calls. Each site in turn takes as many of the remaining calls as it has capacity for. If the total
+     * capacity is too small, all sites are overloaded equally. If the total capacity is 0, the last resorts are, in
+     * this order: drained sites, sites with a broken link, which may be gone, and held instances.
      *
-     * @param regained for each site, how much of its {@link Site#preferredCapacity} is to be used yet
+     * @param regained for each site, how much of its {@link Site#preferredCapacity} may be used so far
      * @hidden
      */
     @Internal

@@ -16,7 +16,7 @@ public record InstanceOverride(Optional<InstanceStatus> status, Optional<Integer
         if (weight.filter(number -> number < 0 || number > ServiceInstance.MAX_WEIGHT)
                 .isPresent()) {
             throw new IllegalArgumentException(
-                    "a weight must be from 0 to " + ServiceInstance.MAX_WEIGHT + ": " + weight.get());
+                    "the weight must be between 0 and " + ServiceInstance.MAX_WEIGHT + ": " + weight.get());
         }
     }
 

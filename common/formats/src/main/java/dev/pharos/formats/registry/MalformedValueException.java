@@ -13,7 +13,7 @@ public final class MalformedValueException extends RuntimeException {
     private static final int MAX_CHARS = 200;
 
     MalformedValueException(String text, Throwable cause) {
-        super("cannot be read (" + excerpt(String.valueOf(cause.getMessage())) + "): " + excerpt(text), cause);
+        super("cannot parse the value (" + excerpt(String.valueOf(cause.getMessage())) + "): " + excerpt(text), cause);
     }
 
     /** The message goes to the log of every consumer, so it is one short line. */

@@ -40,10 +40,10 @@ public record ServiceInstance(
     public ServiceInstance {
         DiscoveryKeys.requireName("service", service);
         DiscoveryKeys.requireName("instance", id);
-        require(!host.isBlank(), "an instance needs a host");
-        require(weight >= 0 && weight <= MAX_WEIGHT, "a weight must be from 0 to " + MAX_WEIGHT + ": " + weight);
+        require(!host.isBlank(), "the host of an instance must not be empty");
+        require(weight >= 0 && weight <= MAX_WEIGHT, "the weight must be between 0 and " + MAX_WEIGHT + ": " + weight);
         ports.forEach((name, port) -> require(
-                port > 0 && port <= MAX_PORT, "a port must be from 1 to " + MAX_PORT + ": " + name + " " + port));
+                port > 0 && port <= MAX_PORT, "the port " + name + " must be between 1 and " + MAX_PORT + ": " + port));
         ports = ports.size() < 2 ? Map.copyOf(ports) : Collections.unmodifiableMap(new LinkedHashMap<>(ports));
     }
 
@@ -73,7 +73,7 @@ public record ServiceInstance(
         Integer port = ports.get(name);
         if (port == null) {
             throw new IllegalArgumentException(
-                    service + "/" + id + " has no port " + name + ", only " + ports.keySet());
+                    service + "/" + id + " has no port named " + name + "; its ports are " + ports.keySet());
         }
         return port;
     }

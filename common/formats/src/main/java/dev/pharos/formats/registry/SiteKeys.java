@@ -6,12 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * The keys that this site has about another one, from which it imports:
+ * The layout of the keys that describe another site, from which this site imports:
  *
  * <pre>
  *   sites/SITE/KEY                     the copy of a key of that site
  *   sites/SITE/.link/...               checkpoints and elections of the links that write the copies
- *   sites.links/SITE/report/PREFIX     what the link for a prefix says of itself
+ *   sites.links/SITE/report/PREFIX     the status report of the link for a prefix
  *   sites.links/SITE/fresh/PREFIX      exists while the source confirms the copy; leased
  *   sites.links/SITE/usable/PREFIX     exists while copied services may get calls; leased
  * </pre>
@@ -37,8 +37,8 @@ public record SiteKeys(String site) {
      */
     public SiteKeys {
         if (!isName(site)) {
-            throw new IllegalArgumentException("\"" + site + "\" can't name a site; use small letters, digits and"
-                    + " hyphens, as in eu-1, and not service, node or addr");
+            throw new IllegalArgumentException("\"" + site + "\" is not a valid site name; use lowercase letters,"
+                    + " digits and hyphens, as in eu-1 (the names service, node and addr are reserved)");
         }
     }
 

@@ -91,7 +91,7 @@ public record SiteLink(String site, String prefix, State state, Report report) {
                         json.get("problem").getAsString(),
                         json.get("skipped").getAsString());
             } catch (RuntimeException malformed) {
-                return new Report("", "", FRESH_TIME, Optional.empty(), "the report of the link can't be read", "");
+                return new Report("", "", FRESH_TIME, Optional.empty(), "the link's status report is malformed", "");
             }
         }
     }
@@ -141,11 +141,11 @@ public record SiteLink(String site, String prefix, State state, Report report) {
      * reported as stale once that time reaches twice {@link #FRESH_TIME}.
      */
     public SiteLink seenAfter(Duration silence) {
-        // A reader that is connected hears from its registry at least once in each FRESH_TIME.
+        // A connected reader gets a response from its registry at least once in each FRESH_TIME.
         if (state != State.CURRENT || silence.compareTo(FRESH_TIME.multipliedBy(2)) < 0) {
             return this;
         }
-        String problem = "the registry of this site doesn't answer";
+        String problem = "the registry of this site is not responding";
         return new SiteLink(
                 site,
                 prefix,
@@ -181,7 +181,7 @@ public record SiteLink(String site, String prefix, State state, Report report) {
     /** Returns why the link does not work. The string is empty if the link works or is making its first copy. */
     public String problem() {
         return report.problem().isEmpty() && (state == State.STALE || state == State.DROPPED)
-                ? "no agent has reported; " + report.agent() + " was the last one"
+                ? "no agent has reported recently; the last report came from " + report.agent()
                 : report.problem();
     }
 }

@@ -42,10 +42,11 @@ public record SiteShare(
     /** Returns a one-line description of the state of the site. */
     public String describe(Instant now) {
         if (!site.equals(LOCAL) && link.isEmpty()) {
-            return "site " + site + ": no link imports from it";
+            return "site " + site + ": no link imports from this site";
         }
         return (site.equals(LOCAL) ? "this site" : "site " + site) + ": " + Math.round(share * 100)
-                + "% of the calls, " + available + " available" + (mayLackExport() ? " (is it exported there?)" : "")
+                + "% of the calls, " + available + " available"
+                + (mayLackExport() ? " (the service may not be exported)" : "")
                 + (isDrained ? ", drained" : "")
                 + link.map(known -> "; " + known.describe(now)).orElse("");
     }

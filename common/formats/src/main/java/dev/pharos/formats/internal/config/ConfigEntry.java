@@ -10,18 +10,18 @@ import java.util.TreeMap;
 /**
  * The value of a key of the configuration.
  *
- * @param revision that of its last change
+ * @param revision the revision of the last change
  */
 public record ConfigEntry(Bytes value, long revision, boolean hasLease) {
     private static final int HASH_BYTES = 16;
 
-    /** Returns the name of a content. */
+    /** Returns the hash that identifies a value. */
     public static String hash(Bytes value) {
         return HexFormat.of()
                 .formatHex(Hashing.sha256().hashBytes(value.toByteArray()).asBytes(), 0, HASH_BYTES);
     }
 
-    /** Returns the name of a key's content; empty if it has none. */
+    /** Returns the hash of a key's value; empty if the key does not exist. */
     public static String hash(Map<String, ConfigEntry> entries, String key) {
         ConfigEntry entry = entries.get(key);
         return entry == null ? "" : hash(entry.value());

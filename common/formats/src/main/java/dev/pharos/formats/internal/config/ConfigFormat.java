@@ -34,7 +34,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
-/** The formats of files. Of two files with the same name, that of the later format overrides the other. */
+/** The formats of configuration files. If two files have the same base name, the later format takes precedence. */
 public enum ConfigFormat {
     JSON(".json"),
     YAML(".yaml", ".yml"),
@@ -42,7 +42,7 @@ public enum ConfigFormat {
 
     private static final int MAX_DEPTH = 50;
 
-    /** Aliases and long names can make much out of a small file. */
+    /** Aliases and long names can expand a small file enormously. */
     private static final long MAX_NAME_CHARS = 8 << 20;
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
@@ -63,18 +63,18 @@ public enum ConfigFormat {
                 .findFirst();
     }
 
-    /** Checks a file that is to be published. One of an unknown format may have any content. */
+    /** Validates a file before it is published. A file of an unknown format may have any content. */
     public static void check(String key, Bytes content) {
         if (ConfigMarker.parse(key).isPresent() || key.endsWith("/")) {
-            throw new InvalidConfigException(key, "this name is reserved", null);
+            throw new InvalidConfigException(key, "the file name is reserved", null);
         }
         if (content.length() > ConfigState.MAX_FILE_BYTES) {
-            throw new InvalidConfigException(key, "a file may have 1 MiB at most", null);
+            throw new InvalidConfigException(key, "the file exceeds the size limit of 1 MiB", null);
         }
         of(key).ifPresent(format -> format.parse(key, content));
     }
 
-    /** Returns a content as text, without a byte order mark. */
+    /** Decodes the content of a file, without a byte order mark. */
     public static String text(String key, Bytes content) {
         try {
             String text = StandardCharsets.UTF_8
@@ -83,14 +83,15 @@ public enum ConfigFormat {
                     .toString();
             return text.startsWith("\uFEFF") ? text.substring(1) : text;
         } catch (CharacterCodingException otherEncoding) {
-            throw new InvalidConfigException(key, "it is not in UTF-8", otherEncoding);
+            throw new InvalidConfigException(key, "the content is not valid UTF-8", otherEncoding);
         }
     }
 
     /**
      * Returns the properties of each document in a file, with names such as {@code db.hosts[0]}.
      *
-     * @throws InvalidConfigException if it is malformed; the reason has the place, but no value, which may be secret
+     * @throws InvalidConfigException if the file is malformed; the message has the position, but no value, which
+     *     may be secret
      */
     public List<Map<String, String>> parse(String key, Bytes content) {
         String text = text(key, content);
@@ -101,7 +102,7 @@ public enum ConfigFormat {
                 case PROPERTIES -> properties(text);
             };
         } catch (MarkedYamlEngineException malformed) {
-            throw new InvalidConfigException(key, place(malformed.getProblemMark()) + malformed.getProblem(), null);
+            throw new InvalidConfigException(key, position(malformed.getProblemMark()) + malformed.getProblem(), null);
         } catch (YamlEngineException | IOException | IllegalArgumentException malformed) {
             // Gson's advice is for programmers.
             throw new InvalidConfigException(
@@ -113,7 +114,7 @@ public enum ConfigFormat {
         }
     }
 
-    private static String place(Optional<Mark> mark) {
+    private static String position(Optional<Mark> mark) {
         return mark.map(at -> "line " + (at.getLine() + 1) + ", column " + (at.getColumn() + 1) + ": ")
                 .orElse("");
     }
@@ -138,7 +139,7 @@ public enum ConfigFormat {
         private void enter(String name, int depth) {
             nameChars += name.length() + 16;
             if (depth > MAX_DEPTH || nameChars > MAX_NAME_CHARS) {
-                throw new IllegalArgumentException("it is nested too deeply, or has too many properties");
+                throw new IllegalArgumentException("the document is nested too deeply or has too many properties");
             }
         }
 
@@ -150,11 +151,11 @@ public enum ConfigFormat {
             JsonReader reader = new JsonReader(new StringReader(text));
             reader.setStrictness(Strictness.STRICT);
             if (reader.peek() != JsonToken.BEGIN_OBJECT) {
-                throw new IllegalArgumentException("it must be an object, in { and }");
+                throw new IllegalArgumentException("the top-level JSON value must be an object");
             }
             json(reader, "", 0);
             if (reader.peek() != JsonToken.END_DOCUMENT) {
-                throw new IllegalArgumentException("there is more after its end");
+                throw new IllegalArgumentException("unexpected content after the end of the JSON object");
             }
             return document;
         }
@@ -167,7 +168,7 @@ public enum ConfigFormat {
                 for (reader.beginObject(); reader.hasNext(); ) {
                     String field = reader.nextName();
                     if (!fields.add(field)) {
-                        throw new IllegalArgumentException(child(name, field) + " occurs twice");
+                        throw new IllegalArgumentException("duplicate property " + child(name, field));
                     }
                     json(reader, child(name, field), depth + 1);
                 }
@@ -206,7 +207,7 @@ public enum ConfigFormat {
                 if (root instanceof MappingNode) {
                     yaml(root, "", 0);
                 } else if (!root.getTag().equals(Tag.NULL)) {
-                    throw malformed(root, "expected lines such as \"name: value\"");
+                    throw malformed(root, "expected a mapping, with lines such as \"name: value\"");
                 }
                 documents.add(document);
             }
@@ -216,7 +217,7 @@ public enum ConfigFormat {
         private void yaml(Node node, String name, int depth) {
             enter(name, depth);
             if (node.getTag().getValue().startsWith("!") && !node.getTag().equals(Tag.ENV_TAG)) {
-                throw malformed(node, "a value that begins with ! must be in quotes");
+                throw malformed(node, "a value that begins with ! must be quoted");
             }
             if (node instanceof ScalarNode scalar) {
                 document.put(name, scalar.getTag().equals(Tag.NULL) ? "" : scalar.getValue());
@@ -246,14 +247,14 @@ public enum ConfigFormat {
                                     ? list.getValue()
                                     : List.of(pair.getValueNode()));
                 } else if (!own.add(field)) {
-                    throw malformed(pair.getKeyNode(), child(name, field) + " occurs twice");
+                    throw malformed(pair.getKeyNode(), "duplicate property " + child(name, field));
                 } else if (overridden.add(field)) {
                     yaml(pair.getValueNode(), child(name, field), depth + 1);
                 }
             }
             for (Node other : merged) {
                 if (!(other instanceof MappingNode fields)) {
-                    throw malformed(other, "<< needs a mapping");
+                    throw malformed(other, "the value of the merge key << must be a mapping or a list of mappings");
                 }
                 mapping(fields, name, depth + 1, overridden);
             }
@@ -269,11 +270,11 @@ public enum ConfigFormat {
             if (key instanceof ScalarNode scalar) {
                 return scalar.getValue();
             }
-            throw malformed(key, "a name must be plain text");
+            throw malformed(key, "a property name must be a string");
         }
 
         private static IllegalArgumentException malformed(Node node, String reason) {
-            return new IllegalArgumentException(place(node.getStartMark()) + reason);
+            return new IllegalArgumentException(position(node.getStartMark()) + reason);
         }
     }
 }

@@ -3,13 +3,13 @@ package dev.pharos.formats.internal.config;
 import java.util.Locale;
 
 /**
- * The keys of a folder of configuration. For {@code config/}:
+ * The layout of the keys of a configuration prefix. For {@code config/}:
  *
  * <pre>
  *   config/FILE                        a file or a single property, with its {@link ConfigMarker}s
  *   config.history/versions/NUMBER     a {@link ConfigVersion}
  *   config.history/contents/HASH       a content that versions refer to
- *   config.status/APPLICATION/ID       a {@link ConfigReport}, while somebody asks for it
+ *   config.status/APPLICATION/ID       a {@link ConfigReport}, while a question requests it
  * </pre>
  *
  * @param prefix empty, or ends with a slash
@@ -54,7 +54,7 @@ public record ConfigKeys(String prefix) {
                 && key.substring((prefix + application).length()).matches("([.]|-[^/]*[.])[a-z]+|(,[^/]*)?/.*");
     }
 
-    /** Returns the question that reaches all who read the configuration of a name. */
+    /** Returns the marker of a question to all readers of the named configuration. */
     public ConfigMarker question(String name, String token) {
         return new ConfigMarker(prefix + name + "/", ConfigMarker.Kind.ASK, token);
     }

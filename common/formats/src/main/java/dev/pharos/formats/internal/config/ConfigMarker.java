@@ -12,23 +12,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A key that tells the readers of a file something, such as {@code config/orders.yml?ask-TOKEN}. Since it begins with
- * the file's key, it reaches exactly those who may read that file, on the watch that they have already.
+ * A key that carries a message for the readers of a file, such as {@code config/orders.yml?ask-TOKEN}. The key starts
+ * with the file's key, so it reaches exactly the clients that may read the file, through their existing watch.
  *
  * @param file the key of the file
- * @param token tells the markers of one command from those of others
+ * @param token identifies the command that wrote the marker
  */
 public record ConfigMarker(String file, Kind kind, String token) {
     private static final Pattern KEY = Pattern.compile("(.*)\\?(ask|next|live)-([0-9a-f]{16})", Pattern.DOTALL);
     private static final Bytes PUT = Bytes.fromUtf8("+");
 
-    /** What a marker says. */
+    /** The type of a marker. */
     public enum Kind {
         /** Its value is a {@link ConfigQuestion}. */
         ASK,
         /** Its value is a plus sign and a future content of the file, or empty if the file is to be deleted. */
         NEXT,
-        /** That future content is in force, but not in the file's key yet. */
+        /** The content of the {@link #NEXT} marker is in effect, but has not been written to the file's key yet. */
         LIVE
     }
 
@@ -66,10 +66,10 @@ public record ConfigMarker(String file, Kind kind, String token) {
     }
 
     /**
-     * Returns the files that are in force.
+     * Returns the files that are in effect.
      *
      * @param keys the files and their markers, at one revision
-     * @param trial the token of a change that this reader tries before the others, or empty
+     * @param trial the token of a change for which this reader is a canary, or empty
      */
     public static SortedMap<String, ConfigEntry> resolve(Map<String, ConfigEntry> keys, String trial) {
         SortedMap<String, ConfigEntry> files = new TreeMap<>(keys);

@@ -7,21 +7,21 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Asks the readers of a file for a {@link ConfigReport}. They write none otherwise.
+ * Asks the readers of a file for a {@link ConfigReport}. Readers write reports only on request.
  *
- * @param readers the IDs of those who are meant; if empty, all, but none for a trial
+ * @param readers the IDs of the addressed readers. An empty list means all readers, but no reader for a trial
  */
 public record ConfigQuestion(Kind kind, List<String> readers) {
-    /** Volunteers answer within this time. */
+    /** Volunteers respond within this time. */
     public static final Duration VOLUNTEER_TIME = Duration.ofSeconds(2);
 
-    /** What is asked for. */
+    /** The type of a question. */
     public enum Kind {
-        /** A report at once. */
+        /** Requests an immediate report. */
         REPORT,
-        /** A report from a few healthy readers. */
+        /** Requests a report from a few healthy readers. */
         VOLUNTEER,
-        /** To use the next contents that have the question's token, and to report. */
+        /** Asks the readers to apply the staged files that have the question's token, and to report. */
         TRY
     }
 
@@ -29,7 +29,7 @@ public record ConfigQuestion(Kind kind, List<String> readers) {
         return Bytes.fromUtf8((kind + " " + String.join(" ", readers)).strip());
     }
 
-    /** Returns nothing for a question that this version doesn't know. */
+    /** Returns an empty result for a type of question that this version does not support. */
     public static Optional<ConfigQuestion> parse(Bytes value) {
         List<String> words = List.of(value.toUtf8().strip().split(" "));
         return Stream.of(Kind.values())

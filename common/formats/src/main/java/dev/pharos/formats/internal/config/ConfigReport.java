@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What an instance answers to questions. Whoever reads one must treat its texts as untrusted.
+ * The response of an instance to {@link ConfigQuestion}s. Readers must treat its strings as untrusted.
  *
- * @param instance a name for people, such as HOST:PORT
+ * @param instance a human-readable name, such as HOST:PORT
  * @param questions the keys of the questions that it answers
- * @param illness why it isn't healthy; empty if it is
- * @param remark what else its operator should know, or empty
+ * @param illness why the instance is unhealthy; empty if it is healthy
+ * @param remark additional information for the operator, or empty
  */
 public record ConfigReport(String instance, List<String> questions, State state, String illness, String remark) {
     private static final int MAX_TEXT_CHARS = 1000;
@@ -24,10 +24,10 @@ public record ConfigReport(String instance, List<String> questions, State state,
     /**
      * The configuration that an instance runs.
      *
-     * @param revision the last one at which that was the cluster's
-     * @param newestKey its key that was changed last, or empty
-     * @param trial the token of a change that it has tried before the others, or empty
-     * @param rejection why it doesn't run the newest one, or that of the trial; or empty
+     * @param revision the last revision at which this configuration was the cluster's current configuration
+     * @param newestKey the most recently changed key, or empty
+     * @param trial the token of a change for which the instance is a canary, or empty
+     * @param rejection why the instance rejected the newest configuration or the trial, or empty
      */
     public record State(long revision, String newestKey, String newestHash, String trial, String rejection) {}
 
@@ -46,7 +46,7 @@ public record ConfigReport(String instance, List<String> questions, State state,
         return state.trial.isEmpty() ? "current" : "canary";
     }
 
-    /** Returns the refusal, the illness and the remark in one line. */
+    /** Returns the rejection, the health problem and the remark in one line. */
     public String details() {
         return Stream.of(state.rejection, illness, remark)
                 .filter(text -> !text.isEmpty())
@@ -69,7 +69,7 @@ public record ConfigReport(String instance, List<String> questions, State state,
         return Bytes.fromUtf8(json.toString());
     }
 
-    /** Returns nothing if the value is malformed. */
+    /** Returns an empty result if the value is malformed. */
     public static Optional<ConfigReport> parse(Bytes value) {
         try {
             JsonObject json = JsonParser.parseString(value.toUtf8()).getAsJsonObject();

@@ -25,10 +25,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A folder of configuration and its history at one revision, and the transactions that change them. Immutable.
+ * The configuration under a prefix and its history at one revision, and the transactions that change them. Immutable.
  *
- * <p>Publishers need no lock. A commit creates the next version, so it fails if another one came first; and only a
- * commit deletes what is no longer needed, so nothing disappears under a publisher that then succeeds.
+ * <p>Publishers need no lock. A commit creates the next version, so it fails if another commit came first. Only a
+ * commit deletes unused keys, so a successful publisher never loses a key that it relies on.
  */
 public final class ConfigState {
     public static final int KEPT_VERSIONS = 50;
@@ -36,15 +36,15 @@ public final class ConfigState {
     /** Servers accept requests of 1.5 MiB by default. */
     public static final int MAX_FILE_BYTES = 1 << 20;
 
-    /** The operations of a transaction and those of a nested one may be 128 together by default. */
+    /** By default, a transaction and a nested transaction may have 128 operations together. */
     private static final int FAN_OUT = 64;
 
     private static final int MAX_OPERATIONS = FAN_OUT * FAN_OUT;
 
-    /** The rest of a commit is for the versions. */
+    /** The remaining operations of a commit are reserved for the history. */
     private static final int MAX_CHANGED_FILES = 4000;
 
-    private final ConfigKeys folder;
+    private final ConfigKeys layout;
     private final long revision;
     private final Map<String, ConfigEntry> keys;
     private final SortedMap<String, Bytes> files;
@@ -55,32 +55,32 @@ public final class ConfigState {
      * How to publish a version.
      *
      * @param preparations to be run first; readers don't notice them
-     * @param commit fails if anything in the folder was written meanwhile
-     * @param isStaged whether the files are too large for the commit. Then it must be planned again after the
-     *     preparations, and is followed by the {@link #completion}
+     * @param commit fails if any key under the prefix was written in the meantime
+     * @param isStaged whether the files are too large for the commit. If so, the commit must be planned again after
+     *     the preparations, and is followed by the {@link #completion}
      */
     public record Plan(long number, List<TxnRequest> preparations, TxnRequest commit, boolean isStaged) {}
 
-    /** Takes what is stored under the folder's prefix, under its versions, and the keys of its contents. */
+    /** Creates the state from the entries under the prefix, the entries of the versions, and the content keys. */
     public ConfigState(
-            ConfigKeys folder,
+            ConfigKeys layout,
             long revision,
             Map<String, ConfigEntry> keys,
             Map<String, ConfigEntry> versions,
             Set<String> contentKeys) {
-        this.folder = folder;
+        this.layout = layout;
         this.revision = revision;
         this.keys = keys;
         this.contentKeys = contentKeys;
-        SortedMap<String, ConfigEntry> inForce = ConfigMarker.resolve(keys, "");
-        inForce.values().removeIf(ConfigEntry::hasLease);
-        this.files = Collections.unmodifiableSortedMap(ConfigEntry.values(inForce));
+        SortedMap<String, ConfigEntry> effective = ConfigMarker.resolve(keys, "");
+        effective.values().removeIf(ConfigEntry::hasLease);
+        this.files = Collections.unmodifiableSortedMap(ConfigEntry.values(effective));
         versions.values()
                 .forEach(entry ->
                         ConfigVersion.parse(entry).ifPresent(version -> this.versions.put(version.number(), version)));
     }
 
-    /** Returns the contents by their keys. Keys with leases belong to running programs, and are left out. */
+    /** Returns the contents by their keys. Keys with leases belong to running applications, and are left out. */
     public SortedMap<String, Bytes> files() {
         return files;
     }
@@ -89,13 +89,13 @@ public final class ConfigState {
         return Collections.unmodifiableNavigableMap(versions);
     }
 
-    /** Returns the keys that differ from the newest version, because somebody has written them directly. */
+    /** Returns the keys that differ from the newest version, because they were written directly. */
     public List<String> unrecorded() {
         return ConfigVersion.differences(
                 versions.isEmpty() ? Map.of() : versions.lastEntry().getValue().hashes(), hashes(files));
     }
 
-    /** Returns the keys that a version has changed; all of them for the oldest one. */
+    /** Returns the keys that a version has changed; all its keys for the oldest version. */
     public List<String> changesOf(ConfigVersion version) {
         Map.Entry<Long, ConfigVersion> before = versions.lowerEntry(version.number());
         return ConfigVersion.differences(
@@ -111,10 +111,10 @@ public final class ConfigState {
     public SortedMap<String, Bytes> filesOf(long number, Function<String, Optional<Bytes>> store) {
         ConfigVersion version = versions.get(number);
         if (version == null) {
-            throw new IllegalStateException("there is no version " + number
+            throw new IllegalStateException("version " + number + " does not exist"
                     + (versions.isEmpty()
-                            ? "; nothing was pushed yet"
-                            : "; the history has " + versions.firstKey() + " to " + versions.lastKey()));
+                            ? "; no configuration has been pushed yet"
+                            : "; the history contains versions " + versions.firstKey() + " to " + versions.lastKey()));
         }
         SortedMap<String, Bytes> contents = new TreeMap<>();
         version.hashes()
@@ -122,17 +122,17 @@ public final class ConfigState {
                         key,
                         Optional.ofNullable(files.get(key))
                                 .filter(current -> ConfigEntry.hash(current).equals(hash))
-                                .or(() -> store.apply(folder.contents() + hash)
+                                .or(() -> store.apply(layout.contents() + hash)
                                         .filter(kept -> ConfigEntry.hash(kept).equals(hash)))
-                                .filter(content -> key.startsWith(folder.prefix()))
+                                .filter(content -> key.startsWith(layout.prefix()))
                                 .orElseThrow(() -> new IllegalStateException("the content of " + key + " in version "
-                                        + number + " is missing or damaged"))));
+                                        + number + " is missing or corrupt"))));
         return contents;
     }
 
     /**
-     * Returns the files after a rollback to a version. Keys that it lacks stay if they were last written directly,
-     * because they usually belong to somebody else.
+     * Returns the files after a rollback to a version. Keys that the version does not contain are kept if they were
+     * last written directly, because they usually belong to another writer.
      *
      * @param contents the result of {@link #filesOf} for that version
      */
@@ -169,7 +169,7 @@ public final class ConfigState {
     }
 
     /**
-     * Plans a version with these files. What was written directly becomes a version of its own before it.
+     * Plans a version with these files. Direct writes are first recorded as a separate version.
      *
      * @throws IllegalStateException if the change is too large, or the {@link #completion} is not done
      */
@@ -177,10 +177,12 @@ public final class ConfigState {
         List<String> changed = ConfigVersion.differences(files, target);
         if (changed.size() > MAX_CHANGED_FILES) {
             throw new IllegalStateException(
-                    "one version can change " + MAX_CHANGED_FILES + " files, not " + changed.size());
+                    "a version can change at most " + MAX_CHANGED_FILES + " files, but this version changes "
+                            + changed.size());
         }
         if (markers(Kind.LIVE).findAny().isPresent()) {
-            throw new IllegalStateException("a large push is not complete; run pharos config push to complete it");
+            throw new IllegalStateException(
+                    "an earlier large push is incomplete; run \"pharos config push\" to complete it");
         }
         long first = versions.isEmpty() ? 1 : versions.lastKey() + 1;
         List<ConfigVersion> created = new ArrayList<>();
@@ -193,7 +195,7 @@ public final class ConfigState {
 
         List<RequestOp> preparations = missingContents(target);
         List<RequestOp> commit = new ArrayList<>();
-        created.forEach(version -> commit.add(put(folder.version(version.number()), version.encode())));
+        created.forEach(version -> commit.add(put(layout.version(version.number()), version.encode())));
         List<RequestOp> writes = changed.stream()
                 .map(key -> write(key, Optional.ofNullable(target.get(key))))
                 .toList();
@@ -208,8 +210,8 @@ public final class ConfigState {
                 .limit(MAX_OPERATIONS - commit.size())
                 .forEach(key -> commit.add(write(key, Optional.empty())));
         TxnRequest guarded = transaction(commit).toBuilder()
-                .addCompare(writtenBefore(KeyRange.prefix(Bytes.fromUtf8(folder.prefix())), revision + 1))
-                .addCompare(writtenBefore(KeyRange.prefix(Bytes.fromUtf8(folder.versions())), revision + 1))
+                .addCompare(writtenBefore(KeyRange.prefix(Bytes.fromUtf8(layout.prefix())), revision + 1))
+                .addCompare(writtenBefore(KeyRange.prefix(Bytes.fromUtf8(layout.versions())), revision + 1))
                 .build();
         return new Plan(number, inBatches(preparations), guarded, isStaged);
     }
@@ -218,7 +220,7 @@ public final class ConfigState {
         Set<String> known = new HashSet<>(contentKeys);
         List<RequestOp> puts = new ArrayList<>();
         Stream.concat(files.values().stream(), target.values().stream()).forEach(content -> {
-            String key = folder.contents() + ConfigEntry.hash(content);
+            String key = layout.contents() + ConfigEntry.hash(content);
             if (known.add(key)) {
                 puts.add(put(key, content));
             }
@@ -234,14 +236,14 @@ public final class ConfigState {
         commit.add(put(next.as(Kind.LIVE).key(), Bytes.EMPTY));
     }
 
-    /** Returns the keys of old versions, of contents that no other version has, and what failed pushes have staged. */
+    /** Returns the keys of old versions, of unreferenced contents, and of files that failed pushes have staged. */
     private Stream<String> garbage(List<ConfigVersion> created, String ownToken) {
         long oldest = created.get(created.size() - 1).number() - KEPT_VERSIONS + 1;
         Set<String> unused = new HashSet<>(contentKeys);
         Stream.concat(versions.tailMap(oldest).values().stream(), created.stream())
-                .forEach(version -> version.hashes().values().forEach(hash -> unused.remove(folder.contents() + hash)));
+                .forEach(version -> version.hashes().values().forEach(hash -> unused.remove(layout.contents() + hash)));
         return Stream.of(
-                        versions.headMap(oldest).keySet().stream().map(folder::version),
+                        versions.headMap(oldest).keySet().stream().map(layout::version),
                         unused.stream(),
                         markers(Kind.NEXT)
                                 .filter(marker -> !marker.token().equals(ownToken))
@@ -260,7 +262,7 @@ public final class ConfigState {
                 .filter(marker -> marker.kind() == kind);
     }
 
-    /** Returns the transactions that move staged contents which are in force into their keys. Anybody may run them. */
+    /** Returns the transactions that move committed staged contents into their keys. Any client may run them. */
     public List<TxnRequest> completion() {
         return inBatches(markers(Kind.LIVE)
                 .map(live -> {
@@ -305,7 +307,7 @@ public final class ConfigState {
                 .build();
     }
 
-    /** Returns a put, or without a value a deletion. */
+    /** Returns a put, or a deletion if the value is empty. */
     public static RequestOp write(String key, Optional<Bytes> value) {
         return value.map(content -> put(key, content))
                 .orElseGet(() -> RequestOp.newBuilder()

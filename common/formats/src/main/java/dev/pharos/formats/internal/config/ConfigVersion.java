@@ -14,19 +14,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * All files of a folder at one moment.
+ * A snapshot of all files under a configuration prefix.
  *
- * @param revision that of its publication
- * @param hashes of the contents, by the keys of the files
+ * @param revision the revision at which the version was published
+ * @param hashes the hash of each file's content, by key
  */
 public record ConfigVersion(long number, long revision, Origin origin, SortedMap<String, String> hashes) {
     /**
      * Who has published a version, and why.
      *
-     * @param token by which that command recognizes its version
+     * @param token lets the publishing command recognize its own version
      */
     public record Origin(String author, String message, Instant time, String token) {
-        /** Begins the message of every rollback. */
+        /** The prefix of the message of every rollback. */
         public static final String ROLLBACK = "Roll back";
 
         /** Returns false for the version that records keys which were written directly. */
@@ -61,7 +61,7 @@ public record ConfigVersion(long number, long revision, Origin origin, SortedMap
         return Bytes.fromUtf8(json.toString());
     }
 
-    /** Returns nothing if the value is malformed. */
+    /** Returns an empty result if the value is malformed. */
     static Optional<ConfigVersion> parse(ConfigEntry entry) {
         try {
             JsonObject json = JsonParser.parseString(entry.value().toUtf8()).getAsJsonObject();

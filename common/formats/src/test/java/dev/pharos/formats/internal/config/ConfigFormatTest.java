@@ -37,12 +37,12 @@ final class ConfigFormatTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             a.yml        | a: 1\\n secret: [       | line 2
-            a.yml        | a: 1\\na: secret        | line 2, column 1: a occurs twice
-            a.yml        | a=secret                | expected lines such as
-            a.yml        | a: !secret              | must be in quotes
+            a.yml        | a: 1\\na: secret        | line 2, column 1: duplicate property a
+            a.yml        | a=secret                | expected a mapping
+            a.yml        | a: !secret              | must be quoted
             a.yml        | a: &a [*a]              | nested too deeply
             a.json       | {"a": "secret",}        | line 1
-            a.json       | {"a": 1, "a": "secret"} | a occurs twice
+            a.json       | {"a": 1, "a": "secret"} | duplicate property a
             a.json       | {} {}                   | line 1
             a.properties | a=secret\\uZZ           | Malformed
             """)
