@@ -139,7 +139,7 @@ public final class Client implements AutoCloseable {
      * Starts a watch and blocks until the watch is established. The listener receives every change from now on, or from
      * the start revision if the options specify one.
      *
-     * @throws CallFailedException if no server answers within the call timeout
+     * @throws CallFailedException if no server responds within the call timeout
      */
     public Watcher watch(WatchOptions options, WatchListener listener) {
         Watcher watcher = watchClient.open(options, listener, WatchStartPolicy.ONE_CALL);
@@ -160,7 +160,7 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Returns whether the member that calls go to is known to have those that etcd lacks.
+     * Returns whether the active member is known to support the Pharos extensions of etcd's API.
      *
      * @hidden
      */
@@ -170,7 +170,7 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Lets the server wait until a key is the oldest one of a queue. The future completes on the network thread.
+     * Lets the server wait until a key is the oldest in its queue. The future completes on the network thread.
      *
      * @hidden
      */
@@ -186,7 +186,7 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Deletes the keys of a lock's holder, and lets the next holder begin before that is committed. The future
+     * Deletes the keys of a lock's holder, and lets the next holder begin before the deletion is committed. The future
      * completes on the network thread, with whether all keys existed.
      *
      * @hidden

@@ -59,7 +59,7 @@ public final class ClientBuilder {
             for (String address : list.split(list.startsWith("unix") ? ",(?=\\s*unixs?:)" : ",", -1)) {
                 if (address.isBlank() && list.contains(",")) {
                     throw new IllegalArgumentException(
-                            "a list of endpoints has an empty entry; remove the extra comma");
+                            "the list of endpoints contains an empty entry; remove the extra comma");
                 }
                 endpoints.add(Endpoint.parse(address.strip()));
             }
@@ -102,7 +102,7 @@ public final class ClientBuilder {
                 .limit(2)
                 .toList();
         if (lines.isEmpty()) {
-            throw new IllegalArgumentException(file + " is empty; write the password or the token into it");
+            throw new IllegalArgumentException(file + " is empty; the file must contain the password or token");
         }
         return lines;
     }
@@ -257,7 +257,7 @@ public final class ClientBuilder {
         if (tls.isPresent() && endpoints.stream().allMatch(Endpoint::isPlaintext)) {
             channel.close();
             throw new IllegalArgumentException("TLS options are set, but no endpoint uses TLS: " + endpoints
-                    + "; change http:// to https://, or leave it out");
+                    + "; change http:// to https://, or omit the scheme");
         }
         Executor executor = callbackExecutor.orElseGet(CallbackThreadPool::create);
         return new Client(channel, namespace, callTimeout, new CallbackDispatcher(executor));

@@ -37,33 +37,36 @@ public final class ConnectionFlags {
     /** The flags that specify the addresses of the members. */
     public static final List<Definition> LOCATION = List.of(
             new Definition(
-                    "endpoints", "URLS", "members of the cluster, separated by commas; by default 127.0.0.1:2379"),
-            new Definition("discovery-srv", "DOMAIN", "find the members in SRV records instead"),
-            new Definition("discovery-srv-name", "NAME", "suffix of the service in those records"),
-            new Definition("insecure-discovery", "", "also use records of members without TLS"));
+                    "endpoints", "URLS", "comma-separated URLs of the members (default: 127.0.0.1:2379)"),
+            new Definition("discovery-srv", "DOMAIN", "find the members in the SRV records of this domain"),
+            new Definition("discovery-srv-name", "NAME", "suffix of the service name in the SRV query"),
+            new Definition("insecure-discovery", "", "also use SRV records of members without TLS"));
 
     /** All flags, in the order of help pages. */
     public static final List<Definition> ALL = Stream.concat(
                     LOCATION.stream(),
                     Stream.of(
-                            new Definition("cacert", "FILE", "CA certificates of the members, as PEM"),
-                            new Definition("cert", "FILE", "certificate of this program"),
-                            new Definition("key", "FILE", "key of that certificate"),
-                            new Definition("insecure-skip-tls-verify", "", "don't check the members' certificates"),
-                            new Definition("user", "NAME[:PASSWORD]", "user that logs in"),
-                            new Definition("password-file", "FILE", "file with its password, read at each login"),
+                            new Definition("cacert", "FILE", "CA certificates for verifying the members (PEM)"),
+                            new Definition("cert", "FILE", "client certificate (PEM)"),
+                            new Definition("key", "FILE", "private key of the client certificate (PEM)"),
+                            new Definition("insecure-skip-tls-verify", "", "do not verify the members' certificates"),
+                            new Definition("user", "NAME[:PASSWORD]", "user to authenticate as"),
                             new Definition(
-                                    "password", "PASSWORD", "its password, which other users of this machine can see"),
+                                    "password-file", "FILE", "file with the user's password, read at each login"),
+                            new Definition(
+                                    "password",
+                                    "PASSWORD",
+                                    "the user's password; visible to other users of this machine"),
                             new Definition(
                                     "token-file",
                                     "FILE",
-                                    "file with an auth token instead of a user, read again when it is rejected"),
-                            new Definition("auth-jwt-token", "TOKEN", "an auth token instead of a user"),
+                                    "file with an auth token to use instead of --user; reread after a rejection"),
+                            new Definition("auth-jwt-token", "TOKEN", "auth token to use instead of --user"),
                             new Definition(
                                     "dial-timeout",
                                     "TIME",
-                                    "timeout of a connection attempt or a login; by default 2s"),
-                            new Definition("command-timeout", "TIME", "timeout of a call; by default 5s")))
+                                    "timeout for a connection attempt or login (default: 2s)"),
+                            new Definition("command-timeout", "TIME", "timeout for a request (default: 5s)")))
             .toList();
 
     private static final Set<String> CREDENTIALS =
@@ -149,7 +152,7 @@ public final class ConnectionFlags {
                 Client.builder().endpoints(members().stream().map(Member::url).toList()));
     }
 
-    /** Sets all but the endpoints. */
+    /** Applies all flags except the endpoints. */
     ClientBuilder configure(ClientBuilder builder) {
         tls().ifPresent(builder::tls);
         credentials().ifPresent(builder::credentials);
@@ -167,7 +170,7 @@ public final class ConnectionFlags {
             return value(name).map(GoDuration::parse).filter(time -> !time.isNegative() && !time.isZero());
         } catch (IllegalArgumentException malformed) {
             throw new IllegalArgumentException(
-                    "--" + name + " " + values.get(name) + " is not a time such as 500ms or 30s", malformed);
+                    "--" + name + " " + values.get(name) + " is not a valid duration, such as 500ms or 30s", malformed);
         }
     }
 
@@ -196,15 +199,15 @@ public final class ConnectionFlags {
         for (String scheme : acceptsPlaintext ? List.of("https", "http") : List.of("https")) {
             try {
                 String service = (scheme.equals("https") ? "_etcd-client-ssl" : "_etcd-client") + suffix;
-                for (SrvRecord place : SrvResolver.fromSystemProperty().places(service)) {
-                    found.add(new Member(scheme + "://" + place.hostAndPort(), place.priority(), place.weight()));
+                for (SrvRecord srv : SrvResolver.fromSystemProperty().places(service)) {
+                    found.add(new Member(scheme + "://" + srv.hostAndPort(), srv.priority(), srv.weight()));
                 }
             } catch (SrvResolver.SrvLookupException missing) {
                 failures.add(missing.getMessage());
             }
         }
         if (found.isEmpty()) {
-            throw new IllegalArgumentException("--discovery-srv finds no member (" + String.join("; ", failures) + ")"
+            throw new IllegalArgumentException("--discovery-srv found no members (" + String.join("; ", failures) + ")"
                     + (acceptsPlaintext ? "" : "; for members without TLS, add --insecure-discovery"));
         }
         return found;
@@ -246,6 +249,7 @@ public final class ConnectionFlags {
         return file("password-file")
                 .map(file -> new Credentials.PasswordFile(user, file))
                 .orElseThrow(() -> new IllegalArgumentException("the user " + user
-                        + " has no password: write NAME:PASSWORD, or set --password-file or ETCDCTL_PASSWORD_FILE"));
+                        + " has no password; use --user NAME:PASSWORD, or set"
+                        + " --password-file or ETCDCTL_PASSWORD_FILE"));
     }
 }

@@ -36,7 +36,7 @@ public record TlsOptions(
 
     public TlsOptions {
         if (certificate.isPresent() != key.isPresent()) {
-            throw new IllegalArgumentException("a client certificate requires a key, and the other way round");
+            throw new IllegalArgumentException("a client certificate and its key must be specified together");
         }
     }
 
@@ -61,7 +61,7 @@ public record TlsOptions(
     }
 
     /**
-     * Returns these options in the form that all programs of Pharos share.
+     * Returns these options in the form that all Pharos components share.
      *
      * @hidden
      */

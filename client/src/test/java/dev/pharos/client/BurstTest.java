@@ -18,11 +18,11 @@ final class BurstTest {
     private static final int CALLS = 3000;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void a_new_client_answers_thousands_of_concurrent_calls() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = Client.builder()
                         .endpoints(List.of(cluster.endpoint()))
                         .callTimeout(Requests.TIMEOUT)

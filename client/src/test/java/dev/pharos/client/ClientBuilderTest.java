@@ -30,7 +30,7 @@ final class ClientBuilderTest {
 
     @Test
     void invalid_options_are_rejected_when_they_are_set() {
-        isRejected(() -> Client.builder().build(), "no endpoint is given");
+        isRejected(() -> Client.builder().build(), "at least one endpoint is required");
         isRejected(() -> Client.connect("localhost"), "host:port");
         isRejected(() -> Client.builder().callTimeout(Duration.ofSeconds(-1)), "must be positive");
         isRejected(() -> Client.builder().connectTimeout(Duration.ZERO), "must be positive");
@@ -58,7 +58,7 @@ final class ClientBuilderTest {
     void credentials_are_not_sent_without_tls_if_tls_was_asked_for() {
         ClientBuilder builder = Client.builder().credentials(new Credentials.UserPassword("root", "s3cret"));
         try (Client client = builder.endpoints(List.of("https://a:1")).build()) {
-            isRejected(() -> client.forEndpoint(Endpoint.parse("http://b:1")), "http://b:1 has no TLS");
+            isRejected(() -> client.forEndpoint(Endpoint.parse("http://b:1")), "http://b:1 does not use TLS");
         }
         isRejected(
                 () -> builder.tls(TlsOptions.defaults())
@@ -98,7 +98,7 @@ final class ClientBuilderTest {
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()
                     .withCauseInstanceOf(IllegalStateException.class)
-                    .withMessageContaining("must not wait for an answer");
+                    .withMessageContaining("blocking calls are not allowed");
         }
     }
 }

@@ -55,8 +55,8 @@ final class FailureMessageTest {
     }
 
     @Test
-    void a_message_names_the_keys_of_a_rejected_request(@TempDir Path folder) throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+    void a_message_names_the_keys_of_a_rejected_request(@TempDir Path directory) throws InterruptedException {
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = Client.connect(cluster.clientUrl())) {
             Txn twice = Txn.when(Compare.absent("owner")).then(Put.of("a", "1"), Put.of("a", "2"));
             assertSays(() -> client.kv().commit(twice), "txn on \"owner\", \"a\": INVALID_ARGUMENT");
@@ -74,8 +74,8 @@ final class FailureMessageTest {
     }
 
     @Test
-    void api_objects_have_readable_texts(@TempDir Path folder) throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+    void api_objects_have_readable_texts(@TempDir Path directory) throws InterruptedException {
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = Client.connect(cluster.clientUrl())) {
             assertThat(client).hasToString("Client[" + cluster.clientUrl() + "]");
             assertThat(client.kv()).hasToString("Kv[" + cluster.clientUrl() + "]");

@@ -30,14 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("core")
 final class MultiplexingTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private LocalCluster cluster;
     private FaultInjectingProxy proxy;
 
     @BeforeEach
     void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder, "--unsafe-no-fsync");
+        cluster = LocalCluster.start(directory, "--unsafe-no-fsync");
         proxy = FaultInjectingProxy.forServer(cluster.endpoint());
     }
 

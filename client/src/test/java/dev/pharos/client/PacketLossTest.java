@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("long")
 final class PacketLossTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
 
@@ -72,7 +72,7 @@ final class PacketLossTest {
     @EnumSource
     void an_unresponsive_connection_is_replaced_by_one_to_the_same_server(LostPackets lost)
             throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
                 Client client = client(proxy);
                 KeepAliveLease lease = client.leases().keepAlive(Duration.ofSeconds(15))) {
@@ -94,7 +94,7 @@ final class PacketLossTest {
 
     @Test
     void a_write_to_a_silent_leader_ends_when_the_others_have_a_new_one() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder, 3);
+        try (LocalCluster cluster = LocalCluster.start(directory, 3);
                 FaultInjectingProxy toLeader =
                         FaultInjectingProxy.forServer(cluster.leader().endpoint());
                 FaultInjectingProxy toFollower =
@@ -134,7 +134,7 @@ final class PacketLossTest {
 
     @Test
     void a_write_to_a_slow_member_succeeds_if_there_was_no_election() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 FaultInjectingProxy slow = FaultInjectingProxy.forServer(cluster.endpoint());
                 FaultInjectingProxy quick = FaultInjectingProxy.forServer(cluster.endpoint());
                 Client client = Client.builder()
@@ -164,7 +164,7 @@ final class PacketLossTest {
     @Test
     void calls_watches_and_leases_survive_forty_percent_packet_loss() throws InterruptedException {
         Random random = new Random(1);
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
                 Client client = client(proxy);
                 KeepAliveLease lease = client.leases().keepAlive(Duration.ofSeconds(30))) {

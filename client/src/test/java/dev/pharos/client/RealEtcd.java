@@ -13,13 +13,13 @@ import java.util.stream.IntStream;
  * An etcd cluster of separate processes. Uses the program that {@code -Dpharos.etcd=FILE} names, or the installed one.
  */
 public final class RealEtcd implements AutoCloseable {
-    private final Path folder;
+    private final Path directory;
     private final List<String> clients = new ArrayList<>();
     private final List<String> peers = new ArrayList<>();
     private final List<EtcdProcess> processes = new ArrayList<>();
 
-    private RealEtcd(Path folder, int members) {
-        this.folder = folder;
+    private RealEtcd(Path directory, int members) {
+        this.directory = directory;
         for (int number = 0; number < members; number++) {
             clients.add(EtcdProcess.freeUrl());
             peers.add(EtcdProcess.freeUrl());
@@ -30,9 +30,9 @@ public final class RealEtcd implements AutoCloseable {
     }
 
     /** Starts members with empty data and returns when they serve. Skips the test if there is no etcd. */
-    public static RealEtcd start(Path folder, int members) {
+    public static RealEtcd start(Path directory, int members) {
         EtcdProcess.requireInstalled();
-        RealEtcd etcd = new RealEtcd(folder, members);
+        RealEtcd etcd = new RealEtcd(directory, members);
         try (Client client = Client.connect(etcd.clients.toArray(new String[0]))) {
             client.rpc().kv().range(Requests.range("a"), Requests.TIMEOUT).join();
             return etcd;
@@ -46,7 +46,7 @@ public final class RealEtcd implements AutoCloseable {
         String cluster = IntStream.range(0, peers.size())
                 .mapToObj(member -> "m" + member + "=" + peers.get(member))
                 .collect(Collectors.joining(","));
-        return EtcdProcess.builder(folder.resolve("m" + number))
+        return EtcdProcess.builder(directory.resolve("m" + number))
                 .clientUrl(clients.get(number))
                 .peerUrl(peers.get(number))
                 .flags("--name=m" + number, "--initial-cluster=" + cluster)

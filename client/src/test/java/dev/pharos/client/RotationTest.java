@@ -44,7 +44,7 @@ final class RotationTest {
     private static final Duration YEAR = Duration.ofDays(365);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final List<Load> loads = new ArrayList<>();
     private final ResourceCloser resources = new ResourceCloser();
@@ -118,25 +118,25 @@ final class RotationTest {
     }
 
     private void write(String name, Identity identity) {
-        CertificateAuthority.write(identity, folder.resolve(name + ".pem"), folder.resolve(name + ".key"));
+        CertificateAuthority.write(identity, directory.resolve(name + ".pem"), directory.resolve(name + ".key"));
     }
 
     private void revoke(CertificateAuthority authority, Identity revoked) {
-        authority.writeRevocationList(List.of(revoked), folder.resolve("crl"));
+        authority.writeRevocationList(List.of(revoked), directory.resolve("crl"));
     }
 
     private void install(String name, String... sources) throws IOException {
         StringBuilder content = new StringBuilder();
         for (String source : sources) {
-            content.append(Files.readString(folder.resolve(source)));
+            content.append(Files.readString(directory.resolve(source)));
         }
         replace(name, content.toString());
     }
 
     private void replace(String name, String content) throws IOException {
         Files.move(
-                Files.writeString(folder.resolve("next"), content),
-                folder.resolve(name),
+                Files.writeString(directory.resolve("next"), content),
+                directory.resolve(name),
                 StandardCopyOption.ATOMIC_MOVE);
     }
 
@@ -147,10 +147,10 @@ final class RotationTest {
                 --client-crl-file=DIR/crl --peer-crl-file=DIR/crl --bcrypt-cost=4 --election-timeout=5000
                 --auth-token=jwt,sign-method=ES256,priv-key=DIR/jwt.key,pub-key=DIR/jwt.pub""";
         cluster = resources.register(LocalCluster.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 3,
                 Stream.of(flags.split("\\s", -1))
-                        .map(flag -> flag.replace("DIR", folder.toString()))
+                        .map(flag -> flag.replace("DIR", directory.toString()))
                         .toArray(String[]::new)));
     }
 
@@ -196,15 +196,15 @@ final class RotationTest {
                         "ETCDCTL_ENDPOINTS",
                         member.clientUrl(),
                         "ETCDCTL_CACERT",
-                        folder + "/ca.pem",
+                        directory + "/ca.pem",
                         "ETCDCTL_CERT",
-                        folder + "/client.pem",
+                        directory + "/client.pem",
                         "ETCDCTL_KEY",
-                        folder + "/client.key",
+                        directory + "/client.key",
                         "ETCDCTL_USER",
                         user,
                         "ETCDCTL_PASSWORD_FILE",
-                        folder + "/password"))
+                        directory + "/password"))
                 .connectTimeout(TIMEOUT)
                 .callTimeout(TIMEOUT)
                 .build();

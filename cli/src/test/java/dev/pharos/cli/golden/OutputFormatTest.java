@@ -73,7 +73,7 @@ final class OutputFormatTest {
         assertThat(none.err()).isEqualTo("Error: etcdclient: no available endpoints\n");
         assertThat(none.status()).isEqualTo(2);
         ProgramResult odd = EtcdctlProgram.inProcess().run(List.of("get", "a", "--endpoints=a:1:2"), "");
-        assertThat(odd.err()).isEqualTo("Error: no endpoint: a:1:2 (the form is host:port)\n");
+        assertThat(odd.err()).isEqualTo("Error: invalid endpoint \"a:1:2\": expected host:port\n");
         assertThat(odd.status()).isEqualTo(128);
     }
 

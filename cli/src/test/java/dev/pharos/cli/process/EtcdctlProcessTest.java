@@ -258,8 +258,8 @@ final class EtcdctlProcessTest {
             assertThat(result.err())
                     .as(command)
                     .endsWith("Error: context deadline exceeded\nHint: " + cluster.endpoint()
-                            + ": Connection refused - nothing listens there: start a server there, or set"
-                            + " --endpoints\n");
+                            + ": Connection refused - no server is listening at this address: start the server"
+                            + " or correct --endpoints\n");
         }
     }
 

@@ -19,8 +19,8 @@ public final class CallbackDispatcher {
     }
 
     /**
-     * Returns a future that completes like the given one, but on the callback executor. Cancelling it cancels the given
-     * one.
+     * Returns a future that completes like the source, but on the callback executor. Cancelling the result cancels the
+     * source.
      */
     public <A> CompletableFuture<A> dispatch(CompletableFuture<A> source) {
         CompletableFuture<A> dispatched = new CompletableFuture<>();
@@ -43,7 +43,7 @@ public final class CallbackDispatcher {
     }
 
     /**
-     * An executor that runs its tasks one after the other on the threads of another one. Thread-safe. The queue is
+     * An executor that runs its tasks one after the other on the threads of another executor. Thread-safe. The queue is
      * unbounded; callers limit what they submit.
      */
     private static final class SerialExecutor implements Executor {

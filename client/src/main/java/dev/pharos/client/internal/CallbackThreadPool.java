@@ -34,7 +34,7 @@ public final class CallbackThreadPool implements Executor {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** Creates a pool. Its threads are daemons and end when idle, so it need not be closed. */
+    /** Creates a pool. Its threads are daemons and exit when idle, so it need not be closed. */
     public static Executor create() {
         return new CallbackThreadPool();
     }
@@ -60,7 +60,7 @@ public final class CallbackThreadPool implements Executor {
         }
     }
 
-    /** Doubles the threads if a task has been waiting since the last check; otherwise keeps one more than are busy. */
+    /** Doubles the threads if a task has been waiting since the last check; otherwise keeps one spare thread. */
     private void adjustThreads() {
         int queued = threads.getQueue().size();
         long startedTasks = threads.getTaskCount() - queued;

@@ -32,7 +32,7 @@ public final class Futures {
             return awaitInterruptibly(future);
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
-            Status status = Status.CANCELLED.withDescription("interrupted while waiting for the answer");
+            Status status = Status.CANCELLED.withDescription("interrupted while waiting for the response");
             throw CallFailedException.of(status, Outcome.UNKNOWN);
         }
     }
@@ -83,8 +83,8 @@ public final class Futures {
     /** Throws an {@link IllegalStateException} on the client's network thread, which would wait for itself. */
     public static void rejectTransportThread() {
         if (Thread.currentThread() instanceof TransportThread) {
-            throw new IllegalStateException("this is the client's network thread, which must not wait for an answer:"
-                    + " use the asynchronous methods, or run this code on another thread (Client.dispatcher())");
+            throw new IllegalStateException("blocking calls are not allowed on the client's network thread;"
+                    + " use the asynchronous methods, or run this code on another thread");
         }
     }
 

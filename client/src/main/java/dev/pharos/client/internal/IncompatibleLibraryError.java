@@ -60,7 +60,7 @@ public final class IncompatibleLibraryError extends LinkageError {
         }
     }
 
-    /** Returns a hint for error messages if parts of different versions are on the class path, or an empty text. */
+    /** Returns a hint for error messages if parts of different versions are on the class path, or an empty string. */
     public static String mixedVersionsHint() {
         return MixedVersionsHint.TEXT;
     }
@@ -78,15 +78,15 @@ public final class IncompatibleLibraryError extends LinkageError {
     }
 
     private static String explain(Throwable failure, List<ClasspathLibrary> mismatched) {
-        return "the libraries on the class path do not fit together (" + failure + "): " + describe(mismatched)
-                + ". Import the BOM of each in the version named here, so that all its parts agree, or depend on"
-                + " dev.pharos:pharos-client-shaded instead of pharos-client: it brings its own";
+        return "the libraries on the class path are incompatible (" + failure + "): " + describe(mismatched)
+                + ". Import the BOM of each library in the version that the client was built with, or replace"
+                + " pharos-client with dev.pharos:pharos-client-shaded, which bundles its dependencies";
     }
 
     private static String describe(List<ClasspathLibrary> libraries) {
         return libraries.stream()
                 .map(library -> "this client was built with " + library.group() + " " + library.version()
-                        + ", but there is " + String.join(", ", library.mismatchedJars()))
+                        + ", but the class path contains " + String.join(", ", library.mismatchedJars()))
                 .collect(Collectors.joining("; "));
     }
 
@@ -96,7 +96,7 @@ public final class IncompatibleLibraryError extends LinkageError {
      *
      * @param group the Maven group
      * @param version the version that the client was built with
-     * @param jars the jars that contain parts of it; their names tell the version
+     * @param jars the jars that contain parts of it; their names contain the version
      */
     private record ClasspathLibrary(String group, String version, Set<String> jars) {
         private static final Pattern VERSION = Pattern.compile("-(\\d[^/]*)\\.jar$");

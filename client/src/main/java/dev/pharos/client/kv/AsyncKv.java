@@ -119,7 +119,7 @@ public final class AsyncKv {
     }
 
     /**
-     * Like {@link #commit}, but completes on the network thread, where nothing may block. That saves a hand-over.
+     * Like {@link #commit}, but completes on the network thread, where nothing may block. That saves a thread switch.
      *
      * @hidden
      */

@@ -67,7 +67,7 @@ public final class Get extends Operation {
     }
 
     /**
-     * Returns a copy of this request that performs a serializable read. The member answers from its local state, which
+     * Returns a copy of this request that performs a serializable read. The member responds from its local state, which
      * is faster but may be stale.
      */
     public Get serializable() {

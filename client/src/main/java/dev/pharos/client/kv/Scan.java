@@ -50,7 +50,7 @@ public final class Scan implements AutoCloseable {
     private static final int MAX_KEYS = 1000;
     private static final int PAGE_BYTES = 1 << 20;
 
-    /** Whoever writes the keys chooses their size, so a larger page is dropped and requested again with fewer keys. */
+    /** Writers control the size of the keys, so a larger page is dropped and requested again with fewer keys. */
     private static final int MAX_PAGE_BYTES = 4 << 20;
 
     private final KvRpc rpc;
@@ -103,7 +103,7 @@ public final class Scan implements AutoCloseable {
         if (isFinished) {
             return CompletableFuture.completedFuture(List.of());
         }
-        // The first page tells the revision. A stream doesn't report it until its end.
+        // The first page determines the revision. A stream doesn't report it until its end.
         CompletableFuture<List<KeyValue>> page =
                 (isStarted && usesStream ? fetchFromStream() : fetchWithUnaryCall()).thenApply(this::toKeyValues);
         pendingPage = page;
@@ -201,7 +201,7 @@ public final class Scan implements AutoCloseable {
 
     /**
      * Reads a range from the server's RangeStream. A message is requested only when the reader wants the next page, so
-     * a slow reader slows down the server (backpressure). Owner: that of its {@link Scan}.
+     * a slow reader slows down the server (backpressure). Used by the same thread as its {@link Scan}.
      */
     private static final class StreamedRangeReader implements StreamListener<RangeStreamResponse> {
         private final RequestStream<RangeRequest> stream;

@@ -141,14 +141,14 @@ public final class AsyncLeases {
 
     private static LeaseGrantRequest request(Duration ttl) {
         if (ttl.toSeconds() < 1 || ttl.toNanosPart() != 0) {
-            throw new IllegalArgumentException("a TTL must be a whole number of seconds, at least one: " + ttl);
+            throw new IllegalArgumentException("the TTL must be a positive whole number of seconds: " + ttl);
         }
         return LeaseGrantRequest.newBuilder().setTTL(ttl.toSeconds()).build();
     }
 
     private static long requireValidId(long lease) {
         if (lease == 0) {
-            throw new IllegalArgumentException("a lease id must not be 0");
+            throw new IllegalArgumentException("the lease ID must not be 0");
         }
         return lease;
     }

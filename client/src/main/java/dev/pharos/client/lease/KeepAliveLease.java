@@ -44,7 +44,7 @@ public final class KeepAliveLease implements AutoCloseable {
     /** Whether the lease is still included in the gauge of renewed leases. */
     private final AtomicBoolean isCounted = new AtomicBoolean(true);
 
-    /** At the last check. Owner: the event loop. */
+    /** The state at the last check. Owner: the event loop. */
     private LeaseState lastState = LeaseState.HELD;
 
     KeepAliveLease(long id, LeaseValidity validity, LeaseRenewalService renewalService, CallbackDispatcher dispatcher) {

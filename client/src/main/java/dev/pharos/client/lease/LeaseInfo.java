@@ -21,7 +21,7 @@ public record LeaseInfo(long id, Duration ttl, Duration remaining, List<Bytes> k
 
     /** Converts the protobuf response; empty if the lease doesn't exist. Leaves out keys outside of the namespace. */
     static Optional<LeaseInfo> of(LeaseTimeToLiveResponse response, Namespace namespace) {
-        // The remaining TTL doesn't tell: it is also negative for an expired lease that is about to be revoked.
+        // The remaining TTL is ambiguous: it is also negative for an expired lease that is about to be revoked.
         if (response.getGrantedTTL() == 0) {
             return Optional.empty();
         }

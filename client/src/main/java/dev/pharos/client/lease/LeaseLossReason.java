@@ -3,16 +3,16 @@ package dev.pharos.client.lease;
 /** Why a lease was lost. */
 public enum LeaseLossReason {
     /** A server reported that the lease no longer exists. */
-    EXPIRED_OR_REVOKED("it expired or was revoked"),
+    EXPIRED_OR_REVOKED("the lease expired or was revoked"),
     /** No renewal succeeded within the TTL, so the lease may have expired. */
-    NOT_RENEWED_IN_TIME("no server renewed it in time"),
+    NOT_RENEWED_IN_TIME("the lease could not be renewed in time"),
     /** The servers reject renewals because the user lacks permission for a key that is bound to the lease. */
-    RENEWAL_REJECTED("the servers reject its renewal: the user lacks permission for a key that is bound to it"),
+    RENEWAL_REJECTED("the renewal was rejected, because the user lacks permission for a key of the lease"),
     /**
      * The client abandoned the lease, because a write received no response and the client could not ensure that the
      * write will not be applied later. The log contains the reason.
      */
-    ABANDONED("the client gave it up, because a write got no response and its fence key could not be written");
+    ABANDONED("the client abandoned the lease, because a write got no response and writing its fence key failed");
 
     private final String description;
 

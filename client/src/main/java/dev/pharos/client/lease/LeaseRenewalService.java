@@ -113,23 +113,23 @@ public final class LeaseRenewalService implements AutoCloseable {
 
     /** Renews a lease once. The future completes on the event loop. */
     CompletableFuture<RenewalResult> renew(long lease, Duration timeout) {
-        CompletableFuture<RenewalResult> answer = new CompletableFuture<>();
+        CompletableFuture<RenewalResult> response = new CompletableFuture<>();
         boolean isAccepted = scheduler.execute(() -> {
-            RenewalRequest renewal = renewalQueue.enqueue(lease, RenewalQueue.NOW, answer);
+            RenewalRequest renewal = renewalQueue.enqueue(lease, RenewalQueue.NOW, response);
             Future<?> timeoutTask = scheduler.schedule(scheduler.now() + timeout.toNanos(), () -> {
                 renewalQueue.checkOverdue(renewal, timeout.toNanos() / 2);
-                answer.completeExceptionally(
+                response.completeExceptionally(
                         CallFailedException.timeout(Outcome.UNKNOWN, timeout, EndpointFailures.NONE));
             });
-            whenDone(answer, (renewalResult, failure) -> {
+            whenDone(response, (renewalResult, failure) -> {
                 timeoutTask.cancel(false);
                 scheduler.execute(() -> renewalQueue.cancel(renewal));
             });
         });
         if (!isAccepted) {
-            answer.completeExceptionally(CallFailedException.clientClosed(Outcome.UNKNOWN));
+            response.completeExceptionally(CallFailedException.clientClosed(Outcome.UNKNOWN));
         }
-        return answer;
+        return response;
     }
 
     /** Revokes a lease in the background. Does nothing else if that fails, since the lease then expires. */

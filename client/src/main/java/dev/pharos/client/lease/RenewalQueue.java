@@ -76,12 +76,12 @@ final class RenewalQueue {
      * Queues the renewal of a lease.
      *
      * @param neededBy when the renewal is needed at the latest; {@link #NOW} if a caller waits for it
-     * @param answer completes on the event loop
+     * @param response completes on the event loop
      */
-    RenewalRequest enqueue(long lease, long neededBy, CompletableFuture<RenewalResult> answer) {
-        RenewalRequest renewal = new RenewalRequest(lease, neededBy, ++lastSequence, answer);
+    RenewalRequest enqueue(long lease, long neededBy, CompletableFuture<RenewalResult> response) {
+        RenewalRequest renewal = new RenewalRequest(lease, neededBy, ++lastSequence, response);
         if (closed) {
-            renewal.answer.completeExceptionally(CallFailedException.clientClosed(Outcome.UNKNOWN));
+            renewal.response.completeExceptionally(CallFailedException.clientClosed(Outcome.UNKNOWN));
         } else {
             waiting.add(renewal);
             sendNext();
@@ -92,10 +92,10 @@ final class RenewalQueue {
     /** Cancels a renewal whose result is no longer needed. */
     void cancel(RenewalRequest renewal) {
         waiting.remove(renewal);
-        renewal.answer.cancel(false);
+        renewal.response.cancel(false);
     }
 
-    /** Goes to another server if this one has been silent for the timeout since the renewal was sent. */
+    /** Fails over if the server has not responded for the timeout since the renewal was sent. */
     void checkOverdue(RenewalRequest renewal, long timeout) {
         RenewalStream current = stream;
         if (current != null
@@ -128,18 +128,18 @@ final class RenewalQueue {
     }
 
     /**
-     * If two renewals of a lease are in flight, the response counts for the older one. Its send time is earlier, so the
-     * lease's validity is never overestimated.
+     * If two renewals of a lease are in flight, the response counts for the older renewal. Its send time is earlier, so
+     * the lease's validity is never overestimated.
      */
-    private void onResponse(LeaseKeepAliveResponse answer) {
+    private void onResponse(LeaseKeepAliveResponse response) {
         failures = 0;
         suspectCount = Math.max(0, suspectCount - 1);
         Optional<RenewalRequest> matching = inFlight.stream()
-                .filter(renewal -> renewal.lease == answer.getID())
+                .filter(renewal -> renewal.lease == response.getID())
                 .findFirst();
         matching.ifPresent(renewal -> {
             inFlight.remove(renewal);
-            renewal.answer.complete(new RenewalResult(renewal.sentAt, answer));
+            renewal.response.complete(new RenewalResult(renewal.sentAt, response));
         });
         sendNext();
     }
@@ -148,7 +148,7 @@ final class RenewalQueue {
         stream = null;
         List<RenewalRequest> unanswered = List.copyOf(inFlight);
         inFlight.clear();
-        unanswered.stream().filter(renewal -> !renewal.answer.isDone()).forEach(waiting::add);
+        unanswered.stream().filter(renewal -> !renewal.response.isDone()).forEach(waiting::add);
         failure.filter(this::isPermanent).ifPresent(rejection -> onRejected(rejection, unanswered));
         isBackingOff = true;
         detach(scheduler.schedule(scheduler.now() + (RETRY_NANOS << Math.min(failures, MAX_DOUBLINGS)), () -> {
@@ -165,8 +165,8 @@ final class RenewalQueue {
     }
 
     /**
-     * A missing permission concerns one lease, but ends the stream of all. Any other rejection may be resolved before a
-     * renewed lease expires, so only callers that wait for a renewal are told.
+     * A missing permission concerns one lease, but closes the stream of all leases. Any other rejection may be resolved
+     * before a renewed lease expires, so only callers that wait for a renewal are notified.
      */
     private void onRejected(CallFailedException rejection, List<RenewalRequest> unanswered) {
         if (rejection.code() != Status.Code.PERMISSION_DENIED) {
@@ -180,7 +180,7 @@ final class RenewalQueue {
 
     private void fail(Collection<RenewalRequest> requests, CallFailedException failure) {
         requests.forEach(waiting::remove);
-        requests.forEach(renewal -> renewal.answer.completeExceptionally(failure));
+        requests.forEach(renewal -> renewal.response.completeExceptionally(failure));
     }
 
     /** Fails all queued renewals. */
@@ -205,14 +205,14 @@ final class RenewalQueue {
         private final long lease;
         private final long neededBy;
         private final long sequence;
-        private final CompletableFuture<RenewalResult> answer;
+        private final CompletableFuture<RenewalResult> response;
         private long sentAt;
 
-        private RenewalRequest(long lease, long neededBy, long sequence, CompletableFuture<RenewalResult> answer) {
+        private RenewalRequest(long lease, long neededBy, long sequence, CompletableFuture<RenewalResult> response) {
             this.lease = lease;
             this.neededBy = neededBy;
             this.sequence = sequence;
-            this.answer = answer;
+            this.response = response;
         }
     }
 

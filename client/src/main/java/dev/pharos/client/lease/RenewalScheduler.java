@@ -151,10 +151,10 @@ final class RenewalScheduler {
     }
 
     private void renew(ScheduledLease entry, LeaseValidity validity) {
-        CompletableFuture<RenewalResult> answer = new CompletableFuture<>();
-        RenewalRequest pending = renewalQueue.enqueue(entry.lease.id(), validity.expiresAt(), answer);
+        CompletableFuture<RenewalResult> response = new CompletableFuture<>();
+        RenewalRequest pending = renewalQueue.enqueue(entry.lease.id(), validity.expiresAt(), response);
         entry.pendingRenewal = pending;
-        whenDone(answer, (result, failure) -> {
+        whenDone(response, (result, failure) -> {
             if (entry.pendingRenewal == pending) {
                 entry.pendingRenewal = null;
                 applyResult(entry.lease, result);
@@ -175,7 +175,7 @@ final class RenewalScheduler {
         }
     }
 
-    /** Runs tasks one after the other, schedules them and tells the time. Thread-safe. */
+    /** Runs tasks one after the other, schedules them and provides the clock. Thread-safe. */
     interface SerialScheduler {
         /** Returns monotonic time in nanoseconds, which adjustments of the system clock don't change. */
         long now();

@@ -29,7 +29,7 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
     /** Set only while the exception is being created. */
     private String explanation = "";
 
-    /** @param message the message for people, which includes the text and a hint */
+    /** @param message the human-readable message, which includes the status description and a hint */
     CallFailedException(
             String message,
             Status.Code code,
@@ -68,7 +68,7 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
     public static CallFailedException timeout(Outcome outcome, Duration timeout, EndpointFailures endpointFailures) {
         return of(
                 outcome,
-                "DEADLINE_EXCEEDED: no answer within " + DurationText.of(timeout)
+                "DEADLINE_EXCEEDED: no response within " + DurationText.of(timeout)
                         + (endpointFailures.isEmpty() ? "" : ": " + endpointFailures),
                 EtcdError.CONTEXT_DEADLINE_EXCEEDED.toStatus(),
                 endpointFailures,

@@ -31,8 +31,8 @@ public record Endpoint(String text, Scheme scheme, String address) {
      */
     public static Endpoint parse(String text) {
         if (!text.startsWith("unix") && text.contains("@")) {
-            throw new IllegalArgumentException("no endpoint: ..." + text.substring(text.lastIndexOf('@'))
-                    + " (set the user and the password as options, not in the URL)");
+            throw new IllegalArgumentException("invalid endpoint \"..." + text.substring(text.lastIndexOf('@'))
+                    + "\": the URL must not contain a user or password; specify the credentials separately");
         }
         Scheme scheme = schemeOf(text);
         String rest = text;
@@ -41,19 +41,19 @@ public record Endpoint(String text, Scheme scheme, String address) {
             rest = rest.startsWith("//") ? rest.substring(2) : rest;
         }
         if (isPath(scheme)) {
-            require(!rest.isEmpty(), text, "the path of the socket is missing");
+            require(!rest.isEmpty(), text, "the socket path is missing");
             return new Endpoint(text, scheme, rest);
         }
         int end = rest.indexOf('/');
         String address = end < 0 ? rest : rest.substring(0, end);
         int colon = address.lastIndexOf(':');
-        require(colon > 0 && colon + 1 < address.length(), text, "the form is host:port");
+        require(colon > 0 && colon + 1 < address.length(), text, "expected host:port");
         boolean hasOneColon = address.indexOf(':') == colon;
         require(
                 hasOneColon || (address.startsWith("[") && address.charAt(colon - 1) == ']'),
                 text,
-                "the form is host:port");
-        require(isPort(address.substring(colon + 1)), text, "no port is called " + address.substring(colon + 1));
+                "expected host:port");
+        require(isPort(address.substring(colon + 1)), text, "the port must be a number up to " + MAX_PORT);
         return new Endpoint(text, scheme, withoutDot(address.substring(0, colon)) + address.substring(colon));
     }
 
@@ -78,7 +78,7 @@ public record Endpoint(String text, Scheme scheme, String address) {
             case "https" -> Scheme.HTTPS;
             default ->
                 throw new IllegalArgumentException(
-                        "no endpoint: " + text + " (schemes are http, https, unix and unixs)");
+                        "invalid endpoint \"" + text + "\": the scheme must be http, https, unix or unixs");
         };
     }
 
@@ -94,7 +94,7 @@ public record Endpoint(String text, Scheme scheme, String address) {
 
     private static void require(boolean holds, String text, String reason) {
         if (!holds) {
-            throw new IllegalArgumentException("no endpoint: " + text + " (" + reason + ")");
+            throw new IllegalArgumentException("invalid endpoint \"" + text + "\": " + reason);
         }
     }
 

@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 /**
  * The reasons why the endpoints of a client did not serve a call.
  *
- * @param description the problem of each endpoint and what to do about it, for people. The wording may change
+ * @param description the problem of each endpoint and what to do about it, in human-readable form. The wording may
+ *     change
  * @param causes the causes that were recognized at one or more endpoints, for code that must react to them
  */
 public record EndpointFailures(String description, Set<Cause> causes) implements Serializable {
@@ -22,7 +23,7 @@ public record EndpointFailures(String description, Set<Cause> causes) implements
         NO_RESPONSE,
         /** No server listens at the endpoint. */
         CONNECTION_REFUSED,
-        /** The endpoint does not speak gRPC, or only one side uses TLS. */
+        /** The endpoint does not serve gRPC, or only one side uses TLS. */
         WRONG_PROTOCOL,
         /** The client or the server rejected the other's certificate. */
         CERTIFICATE,

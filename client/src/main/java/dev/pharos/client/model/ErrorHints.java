@@ -17,10 +17,11 @@ import java.util.regex.Pattern;
  */
 @Internal
 public final class ErrorHints {
-    private static final String NOT_GRPC = "this is not a gRPC port: clients use port 2379, not 2380;"
-            + " or the member still waits for a quorum, which pharos doctor shows";
-    private static final String USE_HTTPS = "write https:// in front of the endpoint";
-    private static final String OTHER_HOST = "its certificate is for another host name: TlsOptions.serverName";
+    private static final String NOT_GRPC = "the port does not serve gRPC: use the client port (2379), not the peer port"
+            + " (2380), or run \"pharos doctor\" to check whether the member is still waiting for a quorum";
+    private static final String USE_HTTPS = "use https:// in the endpoint";
+    private static final String OTHER_HOST =
+            "the server certificate is not valid for this host name: set TlsOptions.serverName";
 
     /**
      * @param symptom a part of the message of gRPC, Netty, the JDK or a server, which have no codes for these errors
@@ -31,19 +32,19 @@ public final class ErrorHints {
             new ConnectionHint(
                     "Connection refused",
                     Cause.CONNECTION_REFUSED,
-                    "nothing listens there: start the server, or correct the port"),
+                    "no server is listening at this address: start the server or correct the endpoint"),
             new ConnectionHint(
                     "not an SSL/TLS record",
                     Cause.WRONG_PROTOCOL,
-                    "the server does not use TLS: write http:// in front of the endpoint"),
+                    "the server does not use TLS: use http:// in the endpoint"),
             new ConnectionHint(
                     "Network closed for unknown reason",
                     Cause.WRONG_PROTOCOL,
-                    "the server closes the connection at once: if it uses TLS, " + USE_HTTPS),
+                    "the server closed the connection immediately: if the server uses TLS, " + USE_HTTPS),
             new ConnectionHint(
                     "Connection reset",
                     Cause.WRONG_PROTOCOL,
-                    "the server has dropped the connection: if that repeats and it uses TLS, " + USE_HTTPS),
+                    "the server dropped the connection: if this persists and the server uses TLS, " + USE_HTTPS),
             new ConnectionHint(
                     "First received frame was not SETTINGS",
                     Cause.WRONG_PROTOCOL,
@@ -52,17 +53,18 @@ public final class ErrorHints {
             new ConnectionHint(
                     "unable to find valid certification path",
                     Cause.CERTIFICATE,
-                    "its certificate is not signed by a CA that this client trusts: TlsOptions.caCertificates"),
+                    "the server certificate is not signed by a trusted CA: set TlsOptions.caCertificates"),
             new ConnectionHint("No subject alternative", Cause.CERTIFICATE, OTHER_HOST),
             new ConnectionHint("No name matching", Cause.CERTIFICATE, OTHER_HOST),
             new ConnectionHint(
                     "Received fatal alert",
                     Cause.CERTIFICATE,
-                    "it may require another client certificate: TlsOptions.certificate; its log has the reason"),
+                    "the server may require a different client certificate: check the server log, and set"
+                            + " TlsOptions.certificate"),
             new ConnectionHint(
                     EtcdError.NO_LEADER.message(),
                     Cause.NO_LEADER,
-                    "the cluster has no quorum: too few members run and reach each other"));
+                    "the cluster has no quorum: a majority of members must be running and able to reach each other"));
 
     private static final String UNKNOWN_HOST = "unknown host - check the name and the DNS server";
 
@@ -81,16 +83,17 @@ public final class ErrorHints {
 
     private static String hintFor(EtcdError error) {
         return switch (error) {
-            case USER_EMPTY -> "the servers require a login: set the client's credentials";
-            case AUTH_FAILED -> "check the name and password in the client's credentials";
+            case USER_EMPTY -> "authentication is enabled: set the client's credentials";
+            case AUTH_FAILED -> "check the user name and password in the client's credentials";
             case PERMISSION_DENIED ->
-                "one of the user's roles must cover these keys: etcdctl role grant-permission ROLE readwrite KEY";
+                "the user has no role that grants this access; to grant access to a key, run:"
+                        + " etcdctl role grant-permission ROLE readwrite KEY";
             case NO_SPACE ->
                 "delete keys or compact old revisions; if the server is etcd, also defragment and disarm the alarm";
-            case COMPACTED -> "revisions before the compacted one no longer exist: read the current state instead";
-            case REQUEST_TOO_LARGE -> "raise the servers' limit with --max-request-bytes";
-            case TOO_MANY_OPERATIONS -> "raise the servers' limit with --max-txn-ops";
-            case UNHEALTHY, NOT_ENOUGH_STARTED_MEMBERS -> "first restart the members that are down";
+            case COMPACTED -> "the requested revision is no longer available: read the current state instead";
+            case REQUEST_TOO_LARGE -> "send a smaller request, or raise --max-request-bytes on the servers";
+            case TOO_MANY_OPERATIONS -> "split the transaction, or raise --max-txn-ops on the servers";
+            case UNHEALTHY, NOT_ENOUGH_STARTED_MEMBERS -> "restart the members that are down, then retry";
             default -> "";
         };
     }
@@ -118,7 +121,7 @@ public final class ErrorHints {
                         .matcher(Objects.requireNonNullElse(
                                 root.getMessage(),
                                 root instanceof ClosedChannelException
-                                        ? "the connection was closed before the server answered"
+                                        ? "the connection was closed before the server responded"
                                         : root.toString()))
                         .replaceFirst("");
     }

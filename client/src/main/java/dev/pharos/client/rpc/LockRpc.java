@@ -38,7 +38,7 @@ public final class LockRpc {
                         : RpcRequest.idempotent(LockGrpc.getLockMethod(), request, timeout));
     }
 
-    /** Never repeated: the second request could release the lock after the same lease has acquired it again. */
+    /** Never retried: the second request could release the lock after the same lease has acquired it again. */
     public CompletableFuture<UnlockResponse> unlock(UnlockRequest request, Duration timeout) {
         return channel.call(RpcRequest.nonIdempotent(LockGrpc.getUnlockMethod(), request, timeout));
     }

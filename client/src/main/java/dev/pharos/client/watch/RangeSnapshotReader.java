@@ -97,7 +97,8 @@ final class RangeSnapshotReader {
                 .setRangeEnd(range.rangeEnd().toByteString())
                 .setCountOnly(true)
                 .build();
-        return limiter.submit(() -> rpc.range(count, TIMEOUT)).thenApply(answer -> ClusterEpoch.of(answer.getHeader()));
+        return limiter.submit(() -> rpc.range(count, TIMEOUT))
+                .thenApply(response -> ClusterEpoch.of(response.getHeader()));
     }
 
     /**
@@ -120,19 +121,19 @@ final class RangeSnapshotReader {
         }
 
         <A> CompletableFuture<A> submit(Supplier<CompletableFuture<A>> call) {
-            CompletableFuture<A> answer = new CompletableFuture<>();
+            CompletableFuture<A> response = new CompletableFuture<>();
             synchronized (this) {
                 waiting.add(() -> whenDone(call(call), (value, failure) -> {
                     release();
                     if (failure == null) {
-                        answer.complete(value);
+                        response.complete(value);
                     } else {
-                        answer.completeExceptionally(failure);
+                        response.completeExceptionally(failure);
                     }
                 }));
             }
             startWaiting();
-            return answer;
+            return response;
         }
 
         /** An exception must not prevent later calls. */

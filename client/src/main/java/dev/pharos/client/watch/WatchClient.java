@@ -79,7 +79,7 @@ public final class WatchClient implements AutoCloseable {
         }
     }
 
-    /** Ends all watches; their listeners are told. */
+    /** Ends all watches; their listeners are notified. */
     @Override
     public void close() {
         isClosed = true;

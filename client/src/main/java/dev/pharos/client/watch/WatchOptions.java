@@ -34,11 +34,11 @@ public record WatchOptions(KeyRange keys, long startRevision, Set<Option> option
             throw new IllegalArgumentException("maxRevisionBytes must be positive: " + maxRevisionBytes);
         }
         if (startRevision > 0 && options.contains(Option.INITIAL_STATE)) {
-            throw new IllegalArgumentException("withInitialState and fromRevision can't be combined");
+            throw new IllegalArgumentException("withInitialState and fromRevision cannot be combined");
         }
         if (options.contains(Option.ONLY_DELETES)
                 && (options.contains(Option.ONLY_PUTS) || options.contains(Option.INITIAL_STATE))) {
-            throw new IllegalArgumentException("onlyDeletes can't be combined with onlyPuts or withInitialState");
+            throw new IllegalArgumentException("onlyDeletes cannot be combined with onlyPuts or withInitialState");
         }
     }
 

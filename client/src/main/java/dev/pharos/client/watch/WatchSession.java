@@ -81,7 +81,7 @@ final class WatchSession {
     /** All events up to this revision have been delivered; -1 before the start. */
     private long deliveredRevision = -1;
 
-    /** Of the stream on which the watch was last created. */
+    /** The generation of the stream on which the watch was last created. */
     private int streamGeneration;
 
     private boolean isOverQuota;
@@ -136,7 +136,8 @@ final class WatchSession {
     }
 
     /**
-     * Reads what is needed to resynchronise later: the keys without values, or only their number if that won't happen.
+     * Reads what is needed to resynchronise later: the keys without values, or only their number if the watch never
+     * resynchronises.
      */
     private CompletableFuture<GetResult> readKeys(long revision) {
         return options.has(Option.FAIL_ON_COMPACTION)
@@ -219,8 +220,8 @@ final class WatchSession {
     }
 
     /**
-     * A confirmation carries no time, so it counts from its arrival. One that is overdue may have waited in a buffer
-     * for any length of time. It is ignored, and so are those behind it, until {@link #awaitCaughtUp} has succeeded.
+     * A confirmation carries no time, so it counts from its arrival. An overdue confirmation may have been buffered for
+     * any length of time. It is ignored, as are all later confirmations, until {@link #awaitCaughtUp} has succeeded.
      */
     private void onConfirmed(WatchNotification progress, long arrival) {
         onNotification(progress);
@@ -356,44 +357,44 @@ final class WatchSession {
 
     CompletableFuture<Long> awaitCaughtUp() {
         long requestedAt = System.nanoTime();
-        CompletableFuture<Long> answer = new CompletableFuture<>();
-        detach(answer.thenRun(() -> currentAt.accumulateAndGet(requestedAt, Math::max)));
+        CompletableFuture<Long> future = new CompletableFuture<>();
+        detach(future.thenRun(() -> currentAt.accumulateAndGet(requestedAt, Math::max)));
         whenDone(client.reader.newest(options.keys()), (newest, failure) -> {
             if (failure != null) {
-                answer.completeExceptionally(failure);
+                future.completeExceptionally(failure);
                 return;
             }
             long written = newest.first().map(KeyValue::modRevision).orElse(0L);
-            catchUps.add(new PendingCatchUp(newest.revision(), newest.count(), written, answer));
+            catchUps.add(new PendingCatchUp(newest.revision(), newest.count(), written, future));
             execute(this::completeCatchUps);
             if (isEnded) {
                 failCatchUps(new CancellationException());
             }
         });
-        return answer;
+        return future;
     }
 
     /** Completes the {@link Watcher#syncAsync} calls whose state the listener has reached. */
     private void completeCatchUps() {
-        catchUps.removeIf(call -> call.answer.isDone());
+        catchUps.removeIf(call -> call.future.isDone());
         List<PendingCatchUp> reached = catchUps.stream()
                 .filter(call -> call.isReached(deliveredRevision, known.count))
                 .toList();
         catchUps.removeAll(reached);
-        reached.forEach(call -> call.answer.complete(Math.max(deliveredRevision, call.revision)));
+        reached.forEach(call -> call.future.complete(Math.max(deliveredRevision, call.revision)));
         reached.forEach(call -> buffer.holdUntil(call.revision));
     }
 
     private void failCatchUps(Throwable reason) {
         for (PendingCatchUp call = catchUps.poll(); call != null; call = catchUps.poll()) {
-            call.answer.completeExceptionally(reason);
+            call.future.completeExceptionally(reason);
         }
     }
 
-    private <T> void read(CompletableFuture<T> answer, Consumer<T> onSuccess, Consumer<CallFailedException> onFailure) {
-        pendingRead = answer;
+    private <T> void read(CompletableFuture<T> future, Consumer<T> onSuccess, Consumer<CallFailedException> onFailure) {
+        pendingRead = future;
         whenDone(
-                answer,
+                future,
                 (result, cause) -> execute(() -> {
                     if (cause == null) {
                         onSuccess.accept(result);
@@ -403,14 +404,14 @@ final class WatchSession {
                 }));
     }
 
-    /** A watch that a program relies on waits for room: after a reconnect, its own former self may have taken that. */
+    /** An established watch retries, because after a reconnect its previous instance may still occupy the quota. */
     private void onQuotaExceeded(CallFailedException failure) {
         if (!isOverQuota) {
             isOverQuota = true;
             System.getLogger(WatchSession.class.getName())
                     .log(
                             System.Logger.Level.WARNING,
-                            "the watch of {0} is refused: {1}",
+                            "the server rejected the watch on {0}: {1}",
                             options.keys(),
                             failure.description());
         }
@@ -533,7 +534,7 @@ final class WatchSession {
      * listener that got this write knows the current value of each of those keys. If it also knows no more keys
      * than that, it has got all deletions, too.
      */
-    private record PendingCatchUp(long revision, long count, long written, CompletableFuture<Long> answer) {
+    private record PendingCatchUp(long revision, long count, long written, CompletableFuture<Long> future) {
         boolean isReached(long delivered, long knownKeys) {
             return delivered >= revision || (delivered >= written && knownKeys == count);
         }
@@ -541,7 +542,7 @@ final class WatchSession {
 
     /**
      * Holds back events after {@link Watcher#syncAsync} has reported a state that the listener knows only in effect:
-     * keys may have been created and deleted before it that the listener has not heard of yet. Those events are
+     * keys may have been created and deleted before it whose events the listener has not received yet. Those events are
      * delivered in one batch once the keys are deleted again. Otherwise the listener's copy would go back to an earlier
      * state. Owner: the {@link WatchSession}.
      */
@@ -663,7 +664,8 @@ final class WatchSession {
         }
 
         /**
-         * After a reconnect, checks that the server has the same history and is at least as far as the previous one.
+         * After a reconnect, checks that the server has the same history and has reached the revision of the previous
+         * server.
          */
         private void checkHistory(WatchNotification notification) {
             ResponseHeader header = notification.response().orElseThrow().getHeader();

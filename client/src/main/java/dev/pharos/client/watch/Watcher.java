@@ -42,8 +42,8 @@ public final class Watcher implements AutoCloseable {
 
     /**
      * Returns when a member last confirmed by itself that the listener has all events, by {@link System#nanoTime}.
-     * Pharos does that every few seconds, and etcd never. After an overdue confirmation, further ones count only once
-     * {@link #syncAsync} has succeeded.
+     * Pharos confirms every few seconds, and etcd never does. After an overdue confirmation, later confirmations count
+     * only once {@link #syncAsync} has succeeded.
      *
      * @hidden
      */
@@ -53,8 +53,8 @@ public final class Watcher implements AutoCloseable {
     }
 
     /**
-     * Runs an action, which must not block, once a member has the watch. That may be later than {@link #ready}. Only
-     * from then on does {@link WatchListener#onResumed} report reconnects.
+     * Runs an action, which must not block, once a member has created the watch. That may be later than {@link #ready}.
+     * Only from then on does {@link WatchListener#onResumed} report reconnects.
      *
      * @hidden
      */

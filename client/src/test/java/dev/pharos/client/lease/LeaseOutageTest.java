@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class LeaseOutageTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static KeepAliveLease leaseWithKey(Client client, Duration ttl) {
         KeepAliveLease lease = client.leases().keepAlive(ttl);
@@ -29,7 +29,7 @@ final class LeaseOutageTest {
 
     @Test
     void a_lease_survives_a_server_restart() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = Client.connect(cluster.endpoint());
                 KeepAliveLease lease = leaseWithKey(client, Duration.ofSeconds(9))) {
             cluster.member(0).stop();
@@ -43,7 +43,7 @@ final class LeaseOutageTest {
     @Test
     void a_lease_survives_an_unresponsive_member_and_the_loss_of_the_leader() throws InterruptedException {
         try (LocalCluster cluster =
-                LocalCluster.start(folder, 3, "--heartbeat-interval=50", "--election-timeout=500")) {
+                LocalCluster.start(directory, 3, "--heartbeat-interval=50", "--election-timeout=500")) {
             LocalServer leader = cluster.leader();
             LocalServer follower = cluster.followers().get(0);
             LocalServer other = cluster.followers().get(1);
@@ -65,7 +65,7 @@ final class LeaseOutageTest {
 
     @Test
     void a_lease_is_reported_as_lost_when_no_server_renews_it() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = Client.connect(cluster.endpoint())) {
             KeepAliveLease lease = client.leases().keepAlive(Duration.ofSeconds(2));
             cluster.member(0).stop();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class ProcessPauseTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** Prints the id of its lease and then each new state, until the lease is lost. */
     static final class LeaseHolder {
@@ -46,7 +46,7 @@ final class ProcessPauseTest {
 
     @Test
     void after_a_pause_the_process_sees_at_once_that_its_lease_is_lost() throws IOException, InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = Client.connect(cluster.endpoint())) {
             Process process = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")

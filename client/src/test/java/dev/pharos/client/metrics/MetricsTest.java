@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class MetricsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static Client client(LocalCluster cluster, ClientMetrics metrics) {
         return Client.builder()
@@ -41,7 +41,7 @@ final class MetricsTest {
     @Test
     void a_dropwizard_registry_contains_the_metrics() throws InterruptedException {
         MetricRegistry registry = new MetricRegistry();
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = client(cluster, new DropwizardClientMetrics(registry))) {
             client.kv().put("a", "1");
             assertThatThrownBy(() -> client.kv().get(Get.key("a").atRevision(99)));
@@ -67,7 +67,7 @@ final class MetricsTest {
                 counts.merge(meter, by, Integer::sum);
             }
         };
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = client(cluster, counting)) {
             try (KeepAliveLease lease = client.leases().keepAlive(Duration.ofSeconds(60));
                     Watcher watcher = client.watch(WatchOptions.key("a"), batch -> {})) {
@@ -86,7 +86,7 @@ final class MetricsTest {
     @Test
     void a_micrometer_registry_contains_the_metrics() throws InterruptedException {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = client(cluster, new MicrometerClientMetrics(registry))) {
             client.kv().put("a", "1");
             waitUntilCounted(client);

@@ -36,7 +36,7 @@ final class CallFailedExceptionTest {
     @Test
     void a_connection_failure_without_a_message_is_described() {
         assertThat(ErrorHints.describeConnectionFailure(Status.UNAVAILABLE.withCause(new ClosedChannelException())))
-                .hasToString("the connection was closed before the server answered");
+                .hasToString("the connection was closed before the server responded");
         assertThat(ErrorHints.describeConnectionFailure(Status.UNAVAILABLE.withCause(new EOFException())))
                 .hasToString("java.io.EOFException");
     }

@@ -50,7 +50,7 @@ final class EndpointTest {
                 List.of("", "a", "a:", ":1", "a:x", "a:65536", "http://a", "ftp://a:1", "unix:", "a:1:2", "::1:2")) {
             assertThatThrownBy(() -> Endpoint.parse(text))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("no endpoint: " + text);
+                    .hasMessageContaining("invalid endpoint \"" + text + "\": ");
         }
     }
 }

@@ -30,13 +30,13 @@ final class ManyWatchersTest {
     private static final int SAMPLE = 100;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void ten_thousand_watches_share_a_stream_and_survive_its_loss() throws InterruptedException, IOException {
         CountDownLatch first = new CountDownLatch(WATCHERS);
         CountDownLatch second = new CountDownLatch(SAMPLE);
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
                 Client proxiedClient = Client.connect(proxy.endpoint());
                 Client direct = Client.connect(cluster.endpoint())) {

@@ -23,13 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class WatchRecoveryTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final RecordingListener recordingListener = new RecordingListener();
 
     @Test
     void a_watch_survives_the_restart_of_a_quorum() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder, 3)) {
+        try (LocalCluster cluster = LocalCluster.start(directory, 3)) {
             LocalServer survivor = cluster.followers().get(0);
             List<LocalServer> others = cluster.members().stream()
                     .filter(member -> member != survivor)
@@ -53,8 +53,8 @@ final class WatchRecoveryTest {
 
     @Test
     void a_watch_delivers_a_snapshot_after_a_restored_backup() throws InterruptedException, IOException {
-        Path data = folder.resolve("data");
-        Path backup = folder.resolve("backup");
+        Path data = directory.resolve("data");
+        Path backup = directory.resolve("backup");
         try (LocalCluster cluster = LocalCluster.start(data);
                 Client client = Client.connect(cluster.endpoint())) {
             client.kv().put("a", "old");
@@ -92,7 +92,7 @@ final class WatchRecoveryTest {
         }
         proxy.block();
         cluster.member(0).stop();
-        DurableDirectories.remove(folder);
+        DurableDirectories.remove(directory);
         cluster.member(0).start(flags);
         while (direct.kv().withTimeout(Requests.TIMEOUT).put("a", "new").revision() < last + 3) {
             // Continue until the new history is longer than the old one.
@@ -103,7 +103,7 @@ final class WatchRecoveryTest {
     @Test
     void a_watch_delivers_a_snapshot_if_another_cluster_has_taken_over_the_address()
             throws InterruptedException, IOException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
                 Client direct = Client.connect(cluster.endpoint());
                 Client client = Client.connect(proxy.endpoint())) {
@@ -120,7 +120,7 @@ final class WatchRecoveryTest {
 
     @Test
     void a_new_cluster_with_the_same_id_is_detected_by_its_raft_term() throws InterruptedException, IOException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
                 Client direct = Client.connect(cluster.endpoint());
                 Client client = Client.connect(proxy.endpoint())) {

@@ -170,7 +170,7 @@ public final class ClusterChannel implements AutoCloseable {
                 && endpoint.path().isEmpty()
                 && options.endpoints().stream().allMatch(connectionFactory::usesTls)) {
             throw new IllegalArgumentException(
-                    endpoint + " has no TLS, so the credentials aren't sent there; name the https endpoints instead");
+                    endpoint + " does not use TLS, so the client will not send it credentials; use an https endpoint");
         }
         return newChild(options.withEndpoint(endpoint), Optional.empty());
     }
@@ -220,7 +220,7 @@ public final class ClusterChannel implements AutoCloseable {
         } catch (RejectedExecutionException closedConcurrently) {
             call.abort();
         }
-        return call.answer();
+        return call.result();
     }
 
     /**
@@ -232,7 +232,7 @@ public final class ClusterChannel implements AutoCloseable {
         return open(method, listener, leaderRequirement, new Metadata());
     }
 
-    /** Opens a stream with further metadata. */
+    /** Opens a stream with additional headers. */
     public <Q, A> RequestStream<Q> open(
             MethodDescriptor<Q, A> method,
             StreamListener<A> listener,
@@ -254,7 +254,9 @@ public final class ClusterChannel implements AutoCloseable {
         return stream;
     }
 
-    /** Starts a call for someone else, as a proxy does. Call it on the {@linkplain #eventLoop event loop}. */
+    /**
+     * Starts a call on behalf of another client, as a proxy does. Call it on the {@linkplain #eventLoop event loop}.
+     */
     public <Q, A> ForwardedCall<Q, A> forward(
             MethodDescriptor<Q, A> method, ForwardedCall.Options options, ClientCall.Listener<A> listener) {
         startMemberSync();
@@ -318,7 +320,7 @@ public final class ClusterChannel implements AutoCloseable {
         return Rpc.AUTHENTICATE.is(method) ? CompletableFuture.completedFuture(NO_TOKEN) : authTokens.get();
     }
 
-    /** Returns the stream that may carry a request; null if the request must be made alone. */
+    /** Returns the stream that may carry a request; null if the request must be sent as a separate RPC. */
     @Nullable
     Multiplexer multiplexerFor(RpcRequest<?, ?> request, AuthenticatedConnection target) {
         if (!options.isMultiplexing() || !request.canBeMultiplexed()) {
@@ -334,12 +336,12 @@ public final class ClusterChannel implements AutoCloseable {
         return Math.min(request.maxResponseBytes(), options.messageLimits().maxReceiveBytes());
     }
 
-    /** Whether the options allow what Pharos has in addition to etcd's API. */
+    /** Whether the options allow the Pharos extensions of etcd's API. */
     public boolean mayUseOwnCalls() {
         return options.isMultiplexing();
     }
 
-    /** Whether the member that calls go to is known to have those that etcd lacks. */
+    /** Whether the active member is known to support the Pharos extensions of etcd's API. */
     public boolean hasOwnCalls() {
         return activeEndpoint.active().filter(GrpcConnection::hasOwnCalls).isPresent();
     }
@@ -348,7 +350,7 @@ public final class ClusterChannel implements AutoCloseable {
         return activeEndpoint;
     }
 
-    /** Makes the next calls go to another member, or wait until this one proves that it serves again. */
+    /** Makes the next calls go to another member, or wait until this member passes a health check. */
     void failOver(GrpcConnection connection, Status why) {
         connection.recordFailure(why);
         activeEndpoint.markFailed(connection);
@@ -371,7 +373,7 @@ public final class ClusterChannel implements AutoCloseable {
         }
     }
 
-    /** If the request fails or returns no usable endpoint, the known ones are kept. */
+    /** If the request fails or returns no usable endpoint, the known endpoints are kept. */
     private void syncMembers(AdvertisedUrlFilter urls, long intervalMillis) {
         MemberListRequest request =
                 MemberListRequest.newBuilder().setLinearizable(true).build();
@@ -379,8 +381,8 @@ public final class ClusterChannel implements AutoCloseable {
                 call(RpcRequest.idempotent(ClusterGrpc.getMemberListMethod(), request, options.connectTimeout()));
         whenDone(
                 list,
-                (answer, failure) -> {
-                    List<Endpoint> members = answer == null ? List.of() : urls.filter(answer.getMembersList());
+                (response, failure) -> {
+                    List<Endpoint> members = response == null ? List.of() : urls.filter(response.getMembersList());
                     if (!members.isEmpty()) {
                         activeEndpoint.updateMembers(members);
                     }
@@ -400,7 +402,7 @@ public final class ClusterChannel implements AutoCloseable {
                 .thenAccept(text -> System.getLogger(ClusterChannel.class.getName())
                         .log(
                                 System.Logger.Level.WARNING,
-                                "no server has answered for some seconds, still trying: {0}",
+                                "no server has responded for several seconds; still retrying: {0}",
                                 text)));
     }
 
@@ -525,7 +527,7 @@ public final class ClusterChannel implements AutoCloseable {
             }
         }
 
-        /** The first one is repeated, because the password may change between two attempts. */
+        /** The first password is tried again at the end, because the password may change between two attempts. */
         private List<String> inTryingOrder(List<String> passwords) {
             int first = Math.max(0, passwords.indexOf(acceptedPassword));
             return passwords.size() == 1
@@ -540,9 +542,9 @@ public final class ClusterChannel implements AutoCloseable {
                             .setName(user)
                             .setPassword(password)
                             .build())
-                    .thenApply(answer -> {
+                    .thenApply(response -> {
                         acceptedPassword = password;
-                        return Optional.of(answer.getToken());
+                        return Optional.of(response.getToken());
                     })
                     .exceptionallyCompose(thrown -> {
                         Throwable failure = CompletionCause.of(thrown);
@@ -560,9 +562,9 @@ public final class ClusterChannel implements AutoCloseable {
 
         /**
          * Discards a token that a server rejected, so that the next call logs in again. Does nothing if there is a
-         * newer one.
+         * newer token.
          *
-         * @return whether a new token can be obtained, so that the call is worth repeating
+         * @return whether a new token can be obtained, so that the call is worth retrying
          */
         synchronized boolean invalidate(AuthToken rejected) {
             CompletableFuture<AuthToken> cached = current;
@@ -627,7 +629,7 @@ public final class ClusterChannel implements AutoCloseable {
     }
 
     /**
-     * Selects those of the members' advertised client URLs that this client can reach. Not all are usable: etcd's
+     * Selects the members' advertised client URLs that this client can reach. Not all are usable: etcd's
      * default, for example, is a loopback address.
      */
     static final class AdvertisedUrlFilter {

@@ -139,7 +139,7 @@ final class ConnectionFactory {
      */
     static final class ReloadingSslContext extends SslContext {
         private static final String RELOAD_FAILED =
-                "changed TLS files can't be used; the previous content stays in use: ";
+                "cannot reload the changed TLS files; the previous content remains in use: ";
 
         private final ReloadingFiles<SslContext> context;
 

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param connectTimeout for one connection attempt, a login, and a member's health check
  * @param failbackInterval after which time, varied by up to 50 %, the client tries to return to its preferred member
  * @param autoSyncInterval how often the endpoints are updated from the cluster's member list; empty for never
- * @param isMultiplexing whether the client may use the calls that Pharos has in addition to etcd's
+ * @param isMultiplexing whether the client may use the Pharos extensions of etcd's API
  */
 public record ConnectionOptions(
         List<Endpoint> endpoints,
@@ -31,12 +31,12 @@ public record ConnectionOptions(
      * How the client gets its token.
      *
      * @param user empty if the secret is the token itself
-     * @param secrets gives the token, or the passwords to try; throws an {@link IllegalArgumentException} if it can't
-     * @param isRenewable whether there may be a better token after a server has rejected one
+     * @param secrets supplies the token or the passwords to try; throws an {@link IllegalArgumentException} on failure
+     * @param isRenewable whether a new token may be available after a server has rejected the current token
      */
     public record Login(Optional<String> user, Supplier<List<String>> secrets, boolean isRenewable) {}
 
-    /** HTTP/2 pings: their interval, and how long to wait for an answer. A zero interval disables them. */
+    /** HTTP/2 pings: their interval, and how long to wait for a response. A zero interval disables them. */
     public record KeepAlive(Duration time, Duration timeout) {}
 
     /** Limits the size of single messages. */
@@ -51,7 +51,7 @@ public record ConnectionOptions(
         public MessageLimits {
             if (maxSendBytes <= 0 || maxReceiveBytes <= 0) {
                 throw new IllegalArgumentException(
-                        "message limits must be positive: " + maxSendBytes + ", " + maxReceiveBytes);
+                        "message size limits must be positive: " + maxSendBytes + ", " + maxReceiveBytes);
             }
         }
     }
@@ -59,7 +59,7 @@ public record ConnectionOptions(
     public ConnectionOptions {
         endpoints = List.copyOf(endpoints);
         if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException("no endpoint is given");
+            throw new IllegalArgumentException("at least one endpoint is required");
         }
     }
 

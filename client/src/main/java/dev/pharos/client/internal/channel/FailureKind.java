@@ -14,7 +14,7 @@ enum FailureKind {
     /** The request may or may not have been applied. */
     UNKNOWN_OUTCOME;
 
-    /** How gRPC's client begins its own error for a response that it doesn't accept. */
+    /** The start of the error that gRPC's client reports for an oversized response. */
     static final String RESPONSE_TOO_LARGE = "gRPC message exceeds maximum size";
 
     private static final String STREAM_RESET = "RST_STREAM";

@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * A call or stream that a proxy makes for one of its callers. It has the caller's headers and never the permissions of
  * this client: no token is added, and the client's certificate doesn't count as a user.
  *
- * <p>It goes to the active member. Until a member responds, it is repeated on another one if it can't have been applied
- * or is {@link RetryPolicy#REPEATABLE}. If no member takes it in time, it fails with a status that clients know as not
- * applied. All other statuses and trailers are the member's own.
+ * <p>The call goes to the active member. Until a member responds, the call is retried on another member if it cannot
+ * have been applied or is {@link RetryPolicy#REPEATABLE}. If no member accepts the call in time, it fails with a status
+ * that clients recognize as not applied. All other statuses and trailers are the member's own.
  *
  * <p>Owned by the {@linkplain ClusterChannel#eventLoop event loop}, which also calls the listener, but never from
  * within a method of this class.
@@ -53,7 +53,7 @@ public final class ForwardedCall<Q, A> {
      * @param headers of the caller
      * @param retryPolicy {@link RetryPolicy#STREAM} if the owner opens the stream again when it fails. Such a stream is
      *     ended when the client fails over
-     * @param maxWait how long to look for a member that takes the call
+     * @param maxWait how long to look for a member that accepts the call
      * @param deadline of the whole call
      */
     public record Options(
@@ -72,7 +72,7 @@ public final class ForwardedCall<Q, A> {
     private final Tracker tracker = new Tracker();
     private final ExponentialBackoff backoff = FailoverContext.newBackoff();
 
-    /** The requests so far, while the call may be repeated. */
+    /** The requests so far, while the call may be retried. */
     private final List<Q> requests = new ArrayList<>(1);
 
     private @Nullable Future<?> search;
@@ -99,7 +99,9 @@ public final class ForwardedCall<Q, A> {
         findMember();
     }
 
-    /** Whether a request would be sent at once. Others are buffered without a limit, so wait for {@code onReady}. */
+    /**
+     * Whether a request would be sent at once. Otherwise it is buffered without a limit, so wait for {@code onReady}.
+     */
     public boolean isReady() {
         return attempt != null && attempt.call.isReady();
     }
@@ -187,7 +189,7 @@ public final class ForwardedCall<Q, A> {
         Future<?> timeout = waitLimit.runOnExpiration(
                 () -> {
                     if (member.cancel(false)) {
-                        giveUp();
+                        failWithoutMember();
                     }
                 },
                 loop);
@@ -195,7 +197,7 @@ public final class ForwardedCall<Q, A> {
         detach(member.thenAcceptAsync(this::connect, loop));
     }
 
-    private void giveUp() {
+    private void failWithoutMember() {
         boolean isAnyConnected = channel.activeEndpoint().members().stream().anyMatch(GrpcConnection::isConnected);
         Status status = isAnyConnected ? EtcdError.NO_LEADER.toStatus() : RetryPolicy.NO_CONNECTION;
         detach(channel.describeEndpointFailures()
@@ -203,7 +205,7 @@ public final class ForwardedCall<Q, A> {
                         failures -> end(
                                 status,
                                 Objects.requireNonNullElseGet(
-                                        ErrorExplanation.attach(status, "the proxy finds no member: " + failures)
+                                        ErrorExplanation.attach(status, "the proxy found no usable member: " + failures)
                                                 .getTrailers(),
                                         Metadata::new)),
                         loop));
@@ -213,7 +215,7 @@ public final class ForwardedCall<Q, A> {
         if (isEnded) {
             return;
         }
-        // In the context of the caller that happens to start a shared call, the call would end with that caller.
+        // A shared call must not inherit the context of its first caller, whose cancellation would cancel it.
         Context previous = Context.ROOT.attach();
         try {
             attempt = new Attempt(connection);
@@ -352,7 +354,7 @@ public final class ForwardedCall<Q, A> {
         }
     }
 
-    /** Takes the call away from a member that has stopped responding. */
+    /** Moves the call away from a member that has stopped responding. */
     private final class Tracker implements TrackedCall<GrpcConnection> {
         private final ResponseTimer timer = new ResponseTimer();
 
@@ -371,7 +373,7 @@ public final class ForwardedCall<Q, A> {
                 dropAttempt();
                 connect(member);
             } else if (options.retryPolicy() == RetryPolicy.STREAM) {
-                endLater("the member is unresponsive, but " + member.endpoint() + " serves");
+                endLater("the member is unresponsive; failing over to " + member.endpoint());
             }
         }
 
@@ -384,7 +386,7 @@ public final class ForwardedCall<Q, A> {
             }
         }
 
-        /** Closing the channel stops its event loop, so nobody is left to tell. */
+        /** Closing the channel stops its event loop, so the listener can no longer be notified. */
         @Override
         public void abort() {}
 

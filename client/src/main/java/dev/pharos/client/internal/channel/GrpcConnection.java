@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link MemberConnection} over a gRPC channel to one endpoint. Thread-safe. */
 final class GrpcConnection implements MemberConnection {
-    /** A process that makes so few calls, as for one lock with its lease, saves the cost of opening the stream. */
+    /** A process that makes at most this many calls, such as for one lock, avoids the cost of opening the stream. */
     private static final int CALLS_WITHOUT_STREAM = 4;
 
     private static final long DIAGNOSIS_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long LONG_AGO_NANOS = TimeUnit.HOURS.toNanos(1);
-    private static final EndpointFailures NO_ANSWER = EndpointFailures.of("no answer", Cause.NO_RESPONSE);
+    private static final EndpointFailures NO_RESPONSE = EndpointFailures.of("no response", Cause.NO_RESPONSE);
     private static final RangeRequest HEALTH_READ = RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("health"))
             .setCountOnly(true)
@@ -42,7 +42,9 @@ final class GrpcConnection implements MemberConnection {
     /** Longer than the intervals of a watch's confirmations, and of the renewals of a lease with the usual TTL. */
     private static final long TERM_VALIDITY_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    /** The responses have no common interface. Protobuf's own reflection would slow down the start of a program. */
+    /**
+     * The responses have no common interface. Protobuf's own reflection would slow down the start of the application.
+     */
     private static final ClassValue<Optional<Method>> HEADER_GETTERS = new ClassValue<>() {
         @Override
         protected Optional<Method> computeValue(Class<?> type) {
@@ -71,7 +73,7 @@ final class GrpcConnection implements MemberConnection {
 
     private volatile long termSeenAt;
 
-    private volatile EndpointFailures lastFailure = NO_ANSWER;
+    private volatile EndpointFailures lastFailure = NO_RESPONSE;
 
     @GuardedBy("this")
     private @Nullable Multiplexer multiplexer;
@@ -105,9 +107,9 @@ final class GrpcConnection implements MemberConnection {
         return multiplexer;
     }
 
-    /** Whether the member has shown that it has the calls that etcd lacks. */
+    /** Whether the member has shown that it supports the Pharos extensions of etcd's API. */
     synchronized boolean hasOwnCalls() {
-        return multiplexer != null && multiplexer.takesCalls();
+        return multiplexer != null && multiplexer.acceptsCalls();
     }
 
     private synchronized void retireMultiplexer() {
@@ -131,7 +133,7 @@ final class GrpcConnection implements MemberConnection {
         return lastServedAt;
     }
 
-    /** Called when the member answered a request that requires a leader. */
+    /** Called when the member responded to a request that requires a leader. */
     void markServed() {
         lastServedAt = System.nanoTime();
         isInDoubt = false;
@@ -199,7 +201,7 @@ final class GrpcConnection implements MemberConnection {
     /** Remembers why the member doesn't serve. */
     void recordFailure(Status failure) {
         lastFailure = failure.getCode() == Status.Code.DEADLINE_EXCEEDED
-                ? NO_ANSWER
+                ? NO_RESPONSE
                 : ErrorHints.describeConnectionFailure(failure);
     }
 
@@ -223,8 +225,8 @@ final class GrpcConnection implements MemberConnection {
     }
 
     /**
-     * Replaces a connection that no longer delivers anything, unless that has happened already. The new one may lead to
-     * the same member.
+     * Replaces a connection that no longer delivers anything, unless that has happened already. The new connection may
+     * lead to the same member.
      */
     void replaceIfCurrent(Object unresponsiveId) {
         if (connectionId == unresponsiveId) {
@@ -233,8 +235,8 @@ final class GrpcConnection implements MemberConnection {
     }
 
     /**
-     * Opens a new TCP connection. After a network outage an old one can stay silent for minutes, because TCP backs off
-     * exponentially.
+     * Opens a new TCP connection. After a network outage an old connection can stay silent for minutes, because TCP
+     * backs off exponentially.
      */
     private void reconnect() {
         connectStartedAt = System.nanoTime();
@@ -243,7 +245,7 @@ final class GrpcConnection implements MemberConnection {
         channel.enterIdle();
     }
 
-    /** Describes why the endpoint doesn't serve. While the channel backs off, only a new call can tell the reason. */
+    /** Describes why the endpoint doesn't serve. While the channel backs off, only a new call can reveal the reason. */
     CompletableFuture<EndpointFailures> describeFailure() {
         if (channel.getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
             return CompletableFuture.completedFuture(lastFailure);
@@ -263,7 +265,7 @@ final class GrpcConnection implements MemberConnection {
     }
 
     /**
-     * Sends a linearizable read, which only a member with a leader and a quorum answers. The key need not exist. The
+     * Sends a linearizable read, which only a member with a leader and a quorum can serve. The key need not exist. The
      * future completes with the status of the call and never fails.
      */
     private CompletableFuture<Status> readHealthKey(long deadlineNanos) {

@@ -55,7 +55,7 @@ final class HappyEyeballsLoadBalancer extends LoadBalancer {
                         .map(address -> new EquivalentAddressGroup(address, group.getAttributes())))
                 .toList();
         if (found.isEmpty()) {
-            Status noAddress = Status.UNAVAILABLE.withDescription("the name has no address");
+            Status noAddress = Status.UNAVAILABLE.withDescription("the host name resolved to no addresses");
             handleNameResolutionError(noAddress);
             return noAddress;
         }

@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that carries the unary calls of one connection and one token, see {@code pharospb.Calls}. It takes calls
- * only after the server has accepted it. Until then, and with etcd for ever, they are made alone.
+ * A stream that carries the unary calls of one connection and one token, see {@code pharospb.Calls}. The stream carries
+ * calls only after the server has accepted it. Until then, and always with etcd, each call is sent as a separate RPC.
  *
  * <p>Thread-safe. The gRPC call belongs to the event loop. Receivers are called there, without the lock.
  */
@@ -39,13 +39,13 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
     private static final long REJECTED_REOPEN_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_ANSWER_BATCH_BYTES = 1 << 20;
 
-    /** Gets the outcome of a call, unless that is cancelled. */
+    /** Receives the outcome of a call, unless the call is cancelled. */
     interface Receiver {
         void onResponse(ByteString response);
 
         void onFailure(Status status, String explanation);
 
-        /** The call had no effect, and must be made alone. */
+        /** The call had no effect, and must be sent as a separate RPC. */
         void onDeclined();
     }
 
@@ -55,7 +55,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
     private final int maxResponseBytes;
 
     @GuardedBy("this")
-    private final Map<Long, CarriedCall> open = new HashMap<>();
+    private final Map<Long, MultiplexedCall> open = new HashMap<>();
 
     /** Calls and cancellations. */
     @GuardedBy("this")
@@ -104,7 +104,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
         }
     }
 
-    synchronized boolean takesCalls() {
+    synchronized boolean acceptsCalls() {
         return isAccepted && !isRetired;
     }
 
@@ -113,7 +113,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
         return (isRetired || current != token) && System.nanoTime() - replaceableAt >= 0;
     }
 
-    /** Takes no more calls, and ends the stream when the open ones have ended. */
+    /** Stops accepting calls, and closes the stream when the open calls have completed. */
     synchronized void retire() {
         if (!isRetired) {
             isRetired = true;
@@ -121,10 +121,11 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
         }
     }
 
-    /** Starts a call. Returns null if it must be made alone. */
+    /** Starts a call. Returns null if the call must be sent as a separate RPC. */
     @Nullable
-    CarriedCall tryStart(RpcRequest<?, ?> request, AuthToken callToken, LeaderRequirement leader, Receiver receiver) {
-        if (callToken != token || !takesCalls()) {
+    MultiplexedCall tryStart(
+            RpcRequest<?, ?> request, AuthToken callToken, LeaderRequirement leader, Receiver receiver) {
+        if (callToken != token || !acceptsCalls()) {
             return null;
         }
         Call.Builder call = Call.newBuilder()
@@ -135,11 +136,11 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
             if (isRetired) {
                 return null;
             }
-            CarriedCall carried = new CarriedCall(++lastId, receiver);
-            open.put(carried.id, carried);
-            unsent.add(call.setId(carried.id).build());
+            MultiplexedCall multiplexed = new MultiplexedCall(++lastId, receiver);
+            open.put(multiplexed.id, multiplexed);
+            unsent.add(call.setId(multiplexed.id).build());
             sendSoon();
-            return carried;
+            return multiplexed;
         }
     }
 
@@ -180,9 +181,9 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
                 && (bytes == 0 || bytes + unsent.element().getSerializedSize() <= Multiplexing.BATCH_BYTES)
                 && batch.getCallsCount() < Multiplexing.MAX_BATCH_CALLS) {
             Call call = unsent.remove();
-            CarriedCall carried = open.get(call.getId());
-            if (carried != null) {
-                carried.isSent = true;
+            MultiplexedCall multiplexed = open.get(call.getId());
+            if (multiplexed != null) {
+                multiplexed.isSent = true;
             }
             batch.addCalls(call);
             bytes += call.getSerializedSize();
@@ -199,7 +200,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
     public void onMessage(AnswerBatch batch) {
         stream.request(1);
         for (Answer answer : batch.getAnswersList()) {
-            CarriedCall call;
+            MultiplexedCall call;
             synchronized (this) {
                 call = answer.getMore() ? open.get(answer.getId()) : open.remove(answer.getId());
             }
@@ -214,7 +215,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        List<CarriedCall> unanswered;
+        List<MultiplexedCall> unanswered;
         synchronized (this) {
             isRetired = true;
             if (!isAccepted && status.getCode() != Status.Code.UNAVAILABLE) {
@@ -228,10 +229,10 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
         Status broken = Status.UNAVAILABLE
                 .withDescription(
                         EtcdError.withMessage(status.getDescription()).isPresent()
-                                ? "the stream of calls has ended (" + status.getDescription() + ")"
+                                ? "the multiplexed stream was closed (" + status.getDescription() + ")"
                                 : status.getDescription())
                 .withCause(status.getCause());
-        for (CarriedCall call : unanswered) {
+        for (MultiplexedCall call : unanswered) {
             if (status.isOk() || !call.isSent) {
                 call.decline();
             } else {
@@ -241,13 +242,13 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
     }
 
     /** A call in the stream. */
-    final class CarriedCall {
+    final class MultiplexedCall {
         private final long id;
         private final Receiver receiver;
         private ByteString response = ByteString.EMPTY;
         private volatile boolean isSent;
 
-        private CarriedCall(long id, Receiver receiver) {
+        private MultiplexedCall(long id, Receiver receiver) {
             this.id = id;
             this.receiver = receiver;
         }

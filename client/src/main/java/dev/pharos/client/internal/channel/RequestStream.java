@@ -14,6 +14,6 @@ public interface RequestStream<Q> extends AutoCloseable {
     @Override
     void close();
 
-    /** Cancels the stream because the server is unresponsive, and makes the next one use another connection. */
+    /** Cancels the stream because the server is unresponsive, and makes the next stream use another connection. */
     void failOver();
 }

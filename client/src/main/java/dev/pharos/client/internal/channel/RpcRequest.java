@@ -11,9 +11,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unary gRPC request, independent of the member that will answer it.
+ * A unary gRPC request, independent of the member that will serve it.
  *
- * @param retryPolicy when the request may be repeated after a failure
+ * @param retryPolicy when the request may be retried after a failure
  * @param timeout of the whole call, including connecting, logging in and retries; or {@link #UNLIMITED}
  * @param maxResponseBytes lowers the client's limit for this request
  */
@@ -24,12 +24,12 @@ public record RpcRequest<Q, A>(
 
     private static final int MAX_MULTIPLEXED_PAIRS = 64;
 
-    /** Creates a request that may be repeated even if it may have been applied. */
+    /** Creates a request that may be retried even if it may have been applied. */
     public static <Q, A> RpcRequest<Q, A> idempotent(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
         return new RpcRequest<>(method, request, RetryPolicy.REPEATABLE, timeout, Integer.MAX_VALUE);
     }
 
-    /** Creates a request that is never repeated once it may have been applied. */
+    /** Creates a request that is never retried once it may have been applied. */
     public static <Q, A> RpcRequest<Q, A> nonIdempotent(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
         return new RpcRequest<>(method, request, RetryPolicy.ONCE, timeout, Integer.MAX_VALUE);
     }

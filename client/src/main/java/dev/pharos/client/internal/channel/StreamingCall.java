@@ -39,7 +39,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
     private final MethodDescriptor<Q, A> method;
     private final StreamListener<A> listener;
     private final LeaderRequirement leaderRequirement;
-    private final Metadata furtherHeaders;
+    private final Metadata extraHeaders;
 
     private final ResponseTimer timer = new ResponseTimer();
     private final Queue<Consumer<ClientCall<Q, A>>> bufferedOperations = new ArrayDeque<>();
@@ -48,7 +48,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
     private @Nullable ClientCall<Q, A> call;
     private @Nullable GrpcConnection connection;
 
-    /** The connection that the stream runs on, even if the member has a newer one by now. */
+    /** The connection that the stream runs on, even if the member has a newer connection by now. */
     private @Nullable Object connectionId;
 
     private volatile boolean hasResponse;
@@ -60,8 +60,8 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
             MethodDescriptor<Q, A> method,
             StreamListener<A> listener,
             LeaderRequirement leaderRequirement,
-            Metadata furtherHeaders) {
-        this.furtherHeaders = furtherHeaders;
+            Metadata extraHeaders) {
+        this.extraHeaders = extraHeaders;
         this.channel = channel;
         this.method = method;
         this.listener = listener;
@@ -93,7 +93,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
         Object usedId = acquired.connection().connectionId();
         ClientCall<Q, A> started = acquired.connection().channel().newCall(method, CallOptions.DEFAULT);
         Metadata headers = ClusterChannel.headers(acquired.token(), leaderRequirement);
-        headers.merge(furtherHeaders);
+        headers.merge(extraHeaders);
         started.start(new ResponseListener(acquired), headers);
         call = started;
         connection = acquired.connection();
@@ -198,7 +198,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
     public void moveTo(GrpcConnection member) {
         timer.stop();
         if (leaderRequirement == LeaderRequirement.REQUIRED) {
-            end(Status.UNAVAILABLE.withDescription("the member is unresponsive, but " + member.endpoint() + " serves"));
+            end(Status.UNAVAILABLE.withDescription("the member is unresponsive; failing over to " + member.endpoint()));
         }
     }
 
@@ -219,7 +219,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
         close();
     }
 
-    private synchronized void markAnswered() {
+    private synchronized void markResponseReceived() {
         hasResponse = true;
         bufferedOperations.clear();
     }
@@ -248,7 +248,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
         public void onMessage(A message) {
             timer.stop();
             if (!hasResponse) {
-                markAnswered();
+                markResponseReceived();
             }
             if (Rpc.WATCH.is(method) && isTokenExpired((WatchResponse) message)) {
                 end(Status.UNAVAILABLE.withDescription("the auth token has expired"));

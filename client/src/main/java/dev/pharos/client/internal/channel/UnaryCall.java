@@ -48,10 +48,10 @@ import org.jspecify.annotations.Nullable;
  * Only one attempt at a time changes the fields.
  */
 final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
-    /** Each change of users or roles outdates all JWTs, and administrators often make several in a row. */
+    /** Each change of users or roles invalidates all JWTs, and administrators often make several in a row. */
     private static final int MAX_TOKEN_RENEWALS = 5;
 
-    /** A longer timeout gets its timer only when the call turns out to be slow, which few do. */
+    /** A longer timeout gets its timer only when the call turns out to be slow, which is rare. */
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
     private final ClusterChannel channel;
@@ -60,7 +60,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     private final Deadline deadline;
     private final ExponentialBackoff backoff = FailoverContext.newBackoff();
     private final ResponseTimer timer = new ResponseTimer();
-    private final CompletableFuture<A> answer = new CompletableFuture<>();
+    private final CompletableFuture<A> result = new CompletableFuture<>();
 
     /** The attempt whose failure counts; null while the next one is being prepared. */
     private volatile @Nullable Attempt latest;
@@ -80,17 +80,17 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         this.deadline = Deadline.after(request.timeout().toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    CompletableFuture<A> answer() {
-        return answer;
+    CompletableFuture<A> result() {
+        return result;
     }
 
     /** Measures the call, and lets the active endpoint move and abort it, until it has ended. */
     void track() {
         if (channel.metrics() != ClientMetrics.NONE) {
             long startNanos = System.nanoTime();
-            whenDone(answer, (done, failure) -> recordMetrics(failure, System.nanoTime() - startNanos));
+            whenDone(result, (done, failure) -> recordMetrics(failure, System.nanoTime() - startNanos));
         }
-        whenDone(answer, (done, failure) -> onEnded());
+        whenDone(result, (done, failure) -> onEnded());
         channel.activeEndpoint().track(this);
     }
 
@@ -127,10 +127,10 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
 
     @Override
     public void onStillOpen() {
-        if (deadlineTimer == null && !answer.isDone()) {
+        if (deadlineTimer == null && !result.isDone()) {
             Future<?> armed = deadline.runOnExpiration(this::onDeadline, channel.eventLoop());
             deadlineTimer = armed;
-            if (answer.isDone()) {
+            if (result.isDone()) {
                 armed.cancel(false);
             }
         }
@@ -140,7 +140,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         CompletableFuture<AuthenticatedConnection> acquisition =
                 channel.acquireConnection(request.method(), leaderRequirement);
         if (!acquisition.isDone()) {
-            whenDone(answer, (done, failure) -> acquisition.cancel(false));
+            whenDone(result, (done, failure) -> acquisition.cancel(false));
         }
         whenDone(acquisition, (acquired, failure) -> {
             if (acquired != null) {
@@ -153,7 +153,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
 
     private void send(AuthenticatedConnection target) {
         Attempt next = new Attempt(target);
-        if (!answer.isDone() && registerAttempt(next)) {
+        if (!result.isDone() && registerAttempt(next)) {
             if (!request.rpc().isWaitingRead()) {
                 channel.activeEndpoint().onRequestSent(this, next.connectionId);
             }
@@ -162,7 +162,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     }
 
     private void onAttemptFailed(Attempt failed, Status status) {
-        if (failed != latest || isStopped || answer.isDone()) {
+        if (failed != latest || isStopped || result.isDone()) {
             return;
         }
         FailureKind kind = FailureKind.of(status, failed.mayHaveArrived(status));
@@ -242,7 +242,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     }
 
     private void onDeadline() {
-        if (!answer.isDone()) {
+        if (!result.isDone()) {
             Outcome outcome = stop();
             detach(channel.describeEndpointFailures()
                     .thenAccept(endpointFailures ->
@@ -251,7 +251,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     }
 
     private void fail(Throwable failure) {
-        answer.completeExceptionally(
+        result.completeExceptionally(
                 failure instanceof CallFailedException known ? known.withContext(channel.describe(request)) : failure);
     }
 
@@ -263,25 +263,25 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     @Override
     public void moveTo(GrpcConnection member) {
         timer.stop();
-        if (request.retryPolicy() == RetryPolicy.REPEATABLE && !answer.isDone()) {
+        if (request.retryPolicy() == RetryPolicy.REPEATABLE && !result.isDone()) {
             mayBeApplied = true;
             channel.metrics().add(ClientMeter.RETRIES, 1);
             latest = null;
             startAttempt();
         } else if (leaderRequirement == LeaderRequirement.REQUIRED
                 && !request.rpc().has(Rpc.Trait.WAITS)) {
-            giveUpAfterElection(member);
+            failAfterElection(member);
         }
     }
 
     /**
-     * Ends a write whose member is silent if the others have elected a new leader meanwhile. The member was then
-     * probably the old leader, and will not answer. Without an election it may only be slow, so the write keeps
-     * waiting.
+     * Fails a write to an unresponsive member if the other members have elected a new leader in the meantime. The
+     * member was then probably the old leader, and will not respond. Without an election, the member may only be slow,
+     * so the write keeps waiting.
      */
-    private void giveUpAfterElection(GrpcConnection serving) {
+    private void failAfterElection(GrpcConnection serving) {
         Attempt running = latest;
-        if (running == null || answer.isDone()) {
+        if (running == null || result.isDone()) {
             return;
         }
         GrpcConnection silent = running.target.connection();
@@ -290,11 +290,11 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             return;
         }
         if (serving.isInDoubt()) {
-            // Only the connection to the silent member was replaced, so the search for one that serves must continue.
+            // Only the connection to the silent member was replaced, so the search for a healthy member continues.
             channel.activeEndpoint().onRequestSent(this, serving.connectionId());
             return;
         }
-        // Every user may list the members. The health check has no token, so its answer may lack the term.
+        // Every user may list the members. The health check has no token, so its response may lack the term.
         detach(channel.call(RpcRequest.idempotent(
                         ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance(), request.timeout()))
                 .thenAccept(members -> {
@@ -317,7 +317,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
 
     @Override
     public void abort() {
-        if (!answer.isDone()) {
+        if (!result.isDone()) {
             fail(CallFailedException.clientClosed(stop()));
         }
     }
@@ -327,8 +327,8 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         private final AuthenticatedConnection target;
         private final Object connectionId;
         private final SendTracer tracer = new SendTracer();
-        private Multiplexer.@Nullable CarriedCall carried;
-        private @Nullable ClientCall<Q, A> alone;
+        private Multiplexer.@Nullable MultiplexedCall multiplexed;
+        private @Nullable ClientCall<Q, A> separateRpc;
         private volatile boolean isEnded;
         private @Nullable A received;
         private String explanation = "";
@@ -344,20 +344,20 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
                 return;
             }
             Multiplexer stream = channel.multiplexerFor(request, target);
-            carried = stream == null ? null : stream.tryStart(request, target.token(), leaderRequirement, this);
-            if (carried == null) {
-                startAlone();
+            multiplexed = stream == null ? null : stream.tryStart(request, target.token(), leaderRequirement, this);
+            if (multiplexed == null) {
+                startSeparateRpc();
             }
-            whenDone(answer, (done, failure) -> cancel());
+            whenDone(result, (done, failure) -> cancel());
         }
 
-        private void startAlone() {
+        private void startSeparateRpc() {
             CallOptions options = CallOptions.DEFAULT
                     .withDeadline(deadline)
                     .withStreamTracerFactory(tracer)
                     .withMaxInboundMessageSize(channel.maxResponseBytes(request));
             ClientCall<Q, A> call = target.connection().channel().newCall(request.method(), options);
-            alone = call;
+            separateRpc = call;
             call.start(this, ClusterChannel.headers(target.token(), leaderRequirement));
             call.request(2);
             call.sendMessage(request.request());
@@ -369,21 +369,21 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
                 return;
             }
             isEnded = true;
-            if (alone != null) {
-                alone.cancel("the call has ended", null);
-            } else if (carried != null) {
-                carried.cancel();
+            if (separateRpc != null) {
+                separateRpc.cancel("the call has ended", null);
+            } else if (multiplexed != null) {
+                multiplexed.cancel();
             }
         }
 
         synchronized boolean mayHaveArrived(Status status) {
-            return tracer.mayHaveArrived(status) || (carried != null && carried.mayHaveArrived());
+            return tracer.mayHaveArrived(status) || (multiplexed != null && multiplexed.mayHaveArrived());
         }
 
         @Override
         public synchronized void onDeclined() {
             if (!isEnded) {
-                startAlone();
+                startSeparateRpc();
             }
         }
 
@@ -431,7 +431,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
                     target.connection().markServed();
                     target.connection().recordTerm(message);
                 }
-                answer.complete(message);
+                result.complete(message);
             }
         }
     }

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Such a member may keep its connection open, so failures alone don't reveal it. While any call waits, the
  * {@link ResponseTimer}s of all calls are therefore checked several times a second. An overdue response only starts an
- * {@link EndpointSearch}, which tries the active member first: if that passes, the call gets more time. The search ends
- * when it finds a member, or when no caller waits and no stall is suspected.
+ * {@link EndpointSearch}, which tries the active member first: if that member is healthy, the call gets more time. The
+ * search ends when it finds a member, or when no caller waits and no stall is suspected.
  *
  * <p>Any thread may ask for a member, and add or remove calls. Other state belongs to the scheduler's thread.
  */
@@ -47,7 +47,7 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
     private static final long OUTAGE_SECONDS = 5;
     private static final long OUTAGE_REPORT_INTERVAL_SECONDS = 60;
 
-    /** A caller that waits for a member. Its future makes it differ from all others. */
+    /** A caller that waits for a member. Its future gives the record a unique identity. */
     private record PendingRequest<M>(CompletableFuture<M> member, Requirement requirement) {}
 
     private final RankedEndpoints<M> endpoints;
@@ -80,7 +80,7 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
         this.onOutage = onOutage;
     }
 
-    /** Returns the member that calls go to; empty while one is being searched. */
+    /** Returns the member that calls go to; empty while a search is in progress. */
     public Optional<M> active() {
         return Optional.ofNullable(activeMember.get());
     }
@@ -133,7 +133,7 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
         activeMember.compareAndSet(member, null);
     }
 
-    /** Registers a call, which is then told about failovers. */
+    /** Registers a call, which is then notified of failovers. */
     public void track(TrackedCall<M> call) {
         calls.add(call);
         scheduleStallCheck();
@@ -174,7 +174,7 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
             if (active == null) {
                 isStalled = true;
             } else if (active.connectionId() == overdueConnection) {
-                // A member that answers others is only slow under load. Sending the calls again would double that load.
+                // A member that serves other calls is only overloaded. Retrying the calls would double the load.
                 isStalled |= now() - active.lastServedAt() > ResponseTimer.DEFAULT_NANOS;
             } else {
                 call.moveTo(active);
@@ -273,8 +273,8 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
     }
 
     /**
-     * Checks whether a preferred member is back. If none is better than the active one, streams that are still
-     * elsewhere move to the active one.
+     * Checks whether a preferred member is back. If the active member is already the most preferred, streams that are
+     * still on other members move to it.
      */
     private void tryFailback() {
         isFailbackScheduled = false;

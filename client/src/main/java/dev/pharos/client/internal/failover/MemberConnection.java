@@ -14,8 +14,8 @@ public interface MemberConnection {
     Object connectionId();
 
     /**
-     * When the member last answered a request that requires a leader, by {@link System#nanoTime}. A member that answers
-     * other calls is slow, not unresponsive.
+     * When the member last responded to a request that requires a leader, by {@link System#nanoTime}. A member that
+     * serves other calls is slow, not unresponsive.
      */
     long lastServedAt();
 
@@ -24,7 +24,7 @@ public interface MemberConnection {
 
     /**
      * Sends a linearizable read, which requires a leader and a quorum. The future completes with false if there is no
-     * answer in time, and never fails.
+     * response in time, and never fails.
      */
     CompletableFuture<Boolean> checkHealth();
 

@@ -1,5 +1,5 @@
 /**
- * The choice of the member that gets the calls; see {@link ActiveEndpoint}. This package knows neither gRPC nor
+ * The choice of the member that gets the calls; see {@link ActiveEndpoint}. This package depends on neither gRPC nor
  * messages: {@code channel} implements its {@link MemberConnection}.
  */
 @NullMarked

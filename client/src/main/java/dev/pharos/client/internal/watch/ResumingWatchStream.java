@@ -40,7 +40,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Multiplexes watches on one stream to a member that knows a leader. When the stream breaks, it opens another one and
+ * Multiplexes watches on one stream to a member that has a leader. When the stream breaks, it opens another one and
  * resumes each watch after the last delivered revision, so that no event is lost or duplicated. A watch ends if its
  * next revision has been compacted by then.
  *

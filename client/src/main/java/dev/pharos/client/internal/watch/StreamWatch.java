@@ -17,7 +17,7 @@ public final class StreamWatch {
      */
     private static final long MAX_ENCODED_BYTES = 64L << 20;
 
-    /** What a decoded event takes in addition to its encoded size. */
+    /** The memory of a decoded event in addition to its encoded size. */
     private static final int EVENT_BYTES = 300;
 
     private final ResumingWatchStream stream;
@@ -159,7 +159,7 @@ public final class StreamWatch {
 
     /**
      * Joins fragmented watch responses, so that the events of a revision are never split. Complete revisions are passed
-     * on at once; at most one incomplete revision and one fragment are buffered. Owner: that of the watch.
+     * on at once; at most one incomplete revision and one fragment are buffered. Owner: the event loop.
      */
     static final class FragmentAssembler {
         /** The events of the incomplete revision. */

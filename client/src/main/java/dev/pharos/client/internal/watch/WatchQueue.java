@@ -53,7 +53,7 @@ public final class WatchQueue implements AutoCloseable {
         return Optional.ofNullable(notifications.poll(timeout, unit)).map(this::resumeIfEmpty);
     }
 
-    /** The stream handles this on the event loop, so after any pause that the taken notification caused. */
+    /** The stream handles this on the event loop, and therefore after any pause that the taken notification caused. */
     private WatchNotification resumeIfEmpty(WatchNotification notification) {
         if (notifications.isEmpty()) {
             stream.resume();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class AddressResolutionTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** Creates a client that never gives up a connection attempt. */
     private static Client clientWithoutConnectTimeout(String endpoint) {
@@ -56,7 +56,7 @@ final class AddressResolutionTest {
         String endpoint = "[::1]:" + freePortOfIpv6();
         String url = "http://" + endpoint;
         try (LocalCluster cluster =
-                LocalCluster.start(folder, "--listen-client-urls=" + url, "--advertise-client-urls=" + url)) {
+                LocalCluster.start(directory, "--listen-client-urls=" + url, "--advertise-client-urls=" + url)) {
             for (String text : List.of(endpoint, url)) {
                 try (Client client = Client.connect(text)) {
                     client.kv().withTimeout(Requests.TIMEOUT).put("a", text);

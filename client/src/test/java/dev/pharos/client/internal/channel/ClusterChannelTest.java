@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class ClusterChannelTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static CallFailedException failureOf(CompletableFuture<?> call) {
         Throwable thrown = catchThrowable(call::join);
@@ -40,7 +40,7 @@ final class ClusterChannelTest {
 
     @Test
     void an_error_of_the_server_has_its_code_and_a_known_outcome() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = Client.connect(cluster.endpoint())) {
             RangeRequest future =
                     Requests.range("a").toBuilder().setRevision(99).build();
@@ -66,7 +66,7 @@ final class ClusterChannelTest {
 
     @Test
     void unreachable_endpoints_are_skipped() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client =
                         Client.connect(Requests.unusedEndpoint(), Requests.unusedEndpoint(), cluster.endpoint())) {
             client.rpc().kv().put(Requests.put("a", "1"), Requests.TIMEOUT).join();
@@ -75,7 +75,7 @@ final class ClusterChannelTest {
 
     @Test
     void calls_continue_when_a_member_stops() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder, 3)) {
+        try (LocalCluster cluster = LocalCluster.start(directory, 3)) {
             List<String> urls =
                     cluster.members().stream().map(LocalServer::clientUrl).toList();
             try (Client client = Client.builder().endpoints(urls).build()) {
@@ -93,7 +93,7 @@ final class ClusterChannelTest {
 
     @Test
     void calls_wait_until_the_server_has_restarted() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = Client.connect(cluster.endpoint())) {
             client.rpc().kv().put(Requests.put("a", "1"), Requests.TIMEOUT).join();
             cluster.member(0).stop();
@@ -107,7 +107,7 @@ final class ClusterChannelTest {
 
     @Test
     void a_request_above_the_size_limit_is_not_sent() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = Client.builder()
                         .endpoints(List.of(cluster.endpoint()))
                         .maxRequestBytes(100)
@@ -121,7 +121,7 @@ final class ClusterChannelTest {
 
     @Test
     void a_client_can_be_limited_to_one_member() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder, 3);
+        try (LocalCluster cluster = LocalCluster.start(directory, 3);
                 Client client = Client.connect(cluster.clientUrl())) {
             for (LocalServer member : cluster.members()) {
                 try (Client one = client.forEndpoint(Endpoint.parse(member.endpoint()))) {
@@ -140,7 +140,7 @@ final class ClusterChannelTest {
 
     @Test
     void a_response_stream_delivers_a_whole_snapshot() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
+        try (LocalCluster cluster = LocalCluster.start(directory);
                 Client client = Client.connect(cluster.endpoint());
                 ResponseStream<SnapshotResponse> stream =
                         client.rpc().maintenance().snapshot()) {

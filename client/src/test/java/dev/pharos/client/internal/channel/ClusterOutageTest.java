@@ -32,14 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class ClusterOutageTest {
     @TempDir
-    private static Path folder;
+    private static Path directory;
 
     private static LocalCluster cluster;
     private static Client client;
 
     @BeforeAll
     static void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder, 3, "--heartbeat-interval=50", "--election-timeout=500");
+        cluster = LocalCluster.start(directory, 3, "--heartbeat-interval=50", "--election-timeout=500");
         client = Client.builder()
                 .endpoints(
                         cluster.members().stream().map(LocalServer::clientUrl).toList())

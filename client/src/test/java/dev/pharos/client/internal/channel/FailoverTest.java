@@ -116,7 +116,7 @@ final class FailoverTest {
         assertThatThrownBy(() -> client.kv().withTimeout(Duration.ofSeconds(3)).get("a"))
                 .isInstanceOf(CallFailedException.class)
                 .isNotInstanceOf(CallOutcomeUnknownException.class)
-                .hasMessageContaining(chosen.endpoint() + ": no answer")
+                .hasMessageContaining(chosen.endpoint() + ": no response")
                 .hasMessageContaining(other.endpoint() + ": etcdserver: no leader - the cluster has no quorum");
     }
 }

@@ -24,11 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("etcd")
 final class RealEtcdTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void calls_leave_a_suspended_member() throws IOException, InterruptedException {
-        try (RealEtcd etcd = RealEtcd.start(folder, 3);
+        try (RealEtcd etcd = RealEtcd.start(directory, 3);
                 Client client = Client.builder()
                         .endpoints(etcd.endpoints())
                         .callTimeout(Requests.TIMEOUT)
@@ -79,7 +79,7 @@ final class RealEtcdTest {
 
     @Test
     void a_permission_error_names_the_user_and_the_keys() throws IOException {
-        try (RealEtcd etcd = RealEtcd.start(folder, 1);
+        try (RealEtcd etcd = RealEtcd.start(directory, 1);
                 Client root = root(etcd)) {
             AuthUserAddRequest anna = AuthUserAddRequest.newBuilder()
                     .setName("anna")

@@ -50,7 +50,7 @@ final class TlsTest {
     private static TestCertificate theirs;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final AtomicInteger puts = new AtomicInteger();
     private Server server;
@@ -140,8 +140,8 @@ final class TlsTest {
 
     private TestCertificate copy(TestCertificate from) throws IOException {
         return new TestCertificate(
-                Files.copy(from.file(), folder.resolve("copy.pem")),
-                Files.copy(from.key(), folder.resolve("copy.key")));
+                Files.copy(from.file(), directory.resolve("copy.pem")),
+                Files.copy(from.key(), directory.resolve("copy.key")));
     }
 
     /** Replaces one file after the other, as tools that renew certificates do. */
@@ -160,10 +160,10 @@ final class TlsTest {
 
     @Test
     void new_connections_use_changed_certificate_files() throws IOException, InterruptedException {
-        TestCertificate renewed = TestCertificate.create(folder, "renewed");
+        TestCertificate renewed = TestCertificate.create(directory, "renewed");
         try (Client client = client(options(theirs, renewed, "example.org"))) {
             assertThatThrownBy(() -> client.kv().withTimeout(SHORT).put("a", ""))
-                    .hasMessageContaining("it may require another client certificate");
+                    .hasMessageContaining("the server may require a different client certificate");
             replace(renewed, ours);
             client.kv().put("a", "");
             assertThat(puts).hasValue(1);
@@ -192,8 +192,8 @@ final class TlsTest {
                 Client secure = Client.connect("https://" + plain.endpoint());
                 Client open = Client.connect("http://127.0.0.1:" + server.getPort())) {
             assertThatThrownBy(() -> secure.kv().withTimeout(SHORT).put("a", ""))
-                    .hasMessageContaining("write http://");
-            assertThatThrownBy(() -> open.kv().withTimeout(SHORT).put("a", "")).hasMessageContaining("write https://");
+                    .hasMessageContaining("use http://");
+            assertThatThrownBy(() -> open.kv().withTimeout(SHORT).put("a", "")).hasMessageContaining("use https://");
         }
     }
 }

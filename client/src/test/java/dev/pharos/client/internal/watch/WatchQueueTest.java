@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class WatchQueueTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private LocalCluster cluster;
     private Client client;
@@ -29,7 +29,7 @@ final class WatchQueueTest {
 
     @BeforeEach
     void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder);
+        cluster = LocalCluster.start(directory);
         client = Client.connect(cluster.endpoint());
         watchQueue = client.rpc().watchQueue();
     }

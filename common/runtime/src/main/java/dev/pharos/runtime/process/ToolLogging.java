@@ -11,17 +11,17 @@ import java.util.logging.SimpleFormatter;
 public final class ToolLogging {
     private ToolLogging() {}
 
-    /** Replaces the Java options that the client's error messages recommend with the flags of our programs. */
+    /** Replaces the Java options that the client's error messages recommend with the equivalent command-line flags. */
     public static String namingFlags(String message) {
-        return message.replace("start the server, or correct the port", "start a server there, or set --endpoints")
+        return message.replace("or correct the endpoint", "or correct --endpoints")
                 .replace("TlsOptions.caCertificates", "--cacert")
                 .replace("TlsOptions.certificate", "--cert and --key")
-                .replace("TlsOptions.serverName", "use the host name of its certificate in --endpoints");
+                .replace("set TlsOptions.serverName", "use a host name from the certificate in --endpoints");
     }
 
     /**
-     * Sets the format, unless the user has chosen one. Control characters are replaced, and the further lines of a
-     * message are indented, so that no text from the registry can pass for an entry of its own.
+     * Sets the format, unless the user has chosen one. Control characters are replaced, and continuation lines are
+     * indented, so that a string from the registry cannot forge a log entry.
      *
      * @param rewording is applied to each entry
      */
