@@ -213,7 +213,7 @@ final class FrontSecurityTest {
             Answer answer = (request.get(1).startsWith("apps") ? EUREKA : CONSUL)
                     .as("root:secret")
                     .send(request.get(0), path, body);
-            assertThat(answer.status() == 503 || answer.body().contains("the request has failed"))
+            assertThat(answer.status() == 503 || answer.body().contains("the request failed"))
                     .as("%s %s: %s, with -Dpharos.seed=%d", path, body, answer.body(), seed)
                     .isFalse();
         }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A gRPC call whose memory is charged to its tenant: the call itself, its current request, and the responses of a
- * stream that the client hasn't read. A stream isn't ready while its tenant has too many of those. Thread-safe.
+ * stream that the client hasn't read. A stream isn't ready while its tenant has too many unread responses. Thread-safe.
  */
 public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** The objects of an open call, with a short request. */
@@ -30,7 +30,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private static final int INCLUDED_REQUEST_BYTES = 512;
 
-    /** A Raft node takes this many proposals at a time. With any heap, no tenant gets a call for each of them. */
+    /** A Raft node accepts this many pending proposals. No tenant may use all of them, whatever the heap size. */
     private static final int MAX_UNARY_CALLS = 50_000;
 
     /** A stream is ready until it has this much to send, as with gRPC's own threshold. */
@@ -54,7 +54,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     public record Budgets(FairBudget calls, FairBudget unsent, ToLongFunction<Object> responseBytes) {}
 
     /**
-     * What carries a call.
+     * The transport of a call.
      *
      * @param connection the same object for all calls of a connection
      * @param loop the event loop of the connection
@@ -65,7 +65,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             ScheduledExecutorService loop,
             @Nullable Runnable reset) {}
 
-    /** Unary calls count as another connection, so that they go on when the streams of a proxy fill its share. */
+    /** Unary calls count as another connection, so that they continue when the streams of a proxy fill its share. */
     private record UnaryCalls(Object connection) {}
 
     private final Budgets budgets;
@@ -113,7 +113,9 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         });
     }
 
-    /** Returns the account of the call that this thread handles, for what a service keeps until the call ends. */
+    /**
+     * Returns the account of the call that this thread handles, for memory that a service holds until the call ends.
+     */
     public static Account currentAccount() {
         return Objects.requireNonNullElseGet(ACCOUNT.get(), FairBudget::unlimited);
     }
@@ -138,10 +140,10 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * Charges for a request in place of the previous one. Short requests are never refused, so that a tenant without
+     * Charges for a request in place of the previous one. Short requests are never rejected, so that a tenant without
      * room can still renew its leases.
      *
-     * @param heapBytes what the parsed request takes
+     * @param heapBytes the heap size of the parsed request
      */
     public synchronized boolean tryHoldRequest(long heapBytes) {
         long growth = Math.max(0, heapBytes - INCLUDED_REQUEST_BYTES) - requestBytes;
@@ -162,7 +164,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
     }
 
-    /** Keeps the charges until {@link #release}, for work that goes on when the client cancels the call. */
+    /** Keeps the charges until {@link #release}, for work that continues after the client cancels the call. */
     public synchronized void retain() {
         references++;
     }
@@ -232,8 +234,8 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * Counts the responses since gRPC last had nothing to send, which is all that it tells about its buffers. The lock
-     * of the call guards its fields.
+     * Counts the responses since gRPC last had nothing to send, because gRPC reports nothing else about its buffers.
+     * The lock of the call guards its fields.
      */
     private final class ResponseStream {
         final Account unsent = budgets.unsent().open(memory.tenant(), transport.connection());
@@ -281,7 +283,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             }
         }
 
-        /** Returns whether the service waits for room that is there now. */
+        /** Returns whether the service is waiting for the stream, and the stream is now ready. */
         boolean hasBecomeReady() {
             synchronized (ChargedCall.this) {
                 if (chargedBytes > 0 && delegate().isReady()) {
@@ -298,7 +300,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             }
         }
 
-        /** Other streams make room without telling this one, so it polls while it waits. */
+        /** Other streams free memory without notifying this stream, so a waiting stream polls. */
         private void scheduleCheck() {
             if (nextCheck == null && !isEnded && !transport.loop().isShutdown()) {
                 nextCheck = transport
@@ -307,7 +309,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             }
         }
 
-        /** A client that has stopped reading may do so for ever, unless its tenant needs the memory. */
+        /** A client may stop reading indefinitely, unless its tenant needs the memory. */
         private void check() {
             Runnable next = null;
             synchronized (ChargedCall.this) {

@@ -17,8 +17,8 @@ public final class FairExecutor {
     /**
      * Creates the executor.
      *
-     * @param threads must take every task until they are shut down
-     * @param maxWaiting tasks of one tenant; further ones are rejected
+     * @param threads must accept every task until they are shut down
+     * @param maxWaiting the maximum number of queued tasks per tenant; further tasks are rejected
      */
     public FairExecutor(Executor threads, int maxWaiting) {
         this.threads = threads;
@@ -40,7 +40,7 @@ public final class FairExecutor {
 
     private synchronized void enqueue(Tenant tenant, Runnable task) {
         if (waiting.size(tenant) >= maxWaiting) {
-            throw new RejectedExecutionException(tenant + " has " + maxWaiting + " waiting tasks");
+            throw new RejectedExecutionException(tenant + " has reached the limit of " + maxWaiting + " queued tasks");
         }
         waiting.add(tenant, task);
     }

@@ -20,22 +20,22 @@ import java.util.function.LongSupplier;
  */
 public final class FairReadHandler extends ChannelDuplexHandler {
     public static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final int MIN_PIECE_BYTES = 1024;
-    private static final int MAX_PIECE_BYTES = 1 << 20;
+    private static final int MIN_CHUNK_BYTES = 1024;
+    private static final int MAX_CHUNK_BYTES = 1 << 20;
 
     /**
-     * Netty stops sending response data before this limit; only refusals, the ends of calls and acknowledgements can
+     * Netty stops sending response data before this limit; only rejections, the ends of calls and acknowledgements can
      * exceed it. A client that reads its responses is therefore never blocked, however long they are.
      */
     static final int MAX_UNREAD_BYTES = 256 * 1024;
 
-    /** A turn with this many cancelled calls and frames that ask for nothing is part of a flood. */
+    /** A turn with this many cancelled calls and frames that belong to no request is part of a flood. */
     static final int FLOOD_FRAMES = 16;
 
-    /** So many in a row don't wait for other floods, because normal clients cancel many calls at once, too. */
+    /** This many consecutive flood turns skip the shared throttle, because normal clients also cancel in bursts. */
     static final int TOLERATED_FLOOD_TURNS = 4;
 
-    /** Keeps a client that is disconnected for a flood from starting the next one at once. */
+    /** Keeps a client that is disconnected for a flood from starting another flood immediately. */
     static final long FLOOD_CLOSE_MILLIS = 500;
 
     /**
@@ -68,8 +68,8 @@ public final class FairReadHandler extends ChannelDuplexHandler {
     private final LongSupplier clock;
     private final Queue<ByteBuf> waiting = new ArrayDeque<>();
 
-    /** How much to pass on at once; adapted to the time that earlier pieces took. */
-    private int pieceBytes = 4 * MIN_PIECE_BYTES;
+    /** How much to pass on at once; adapted to the time that earlier chunks took. */
+    private int chunkBytes = 4 * MIN_CHUNK_BYTES;
 
     private final InvalidRequestThrottle invalidRequests;
 
@@ -100,7 +100,7 @@ public final class FairReadHandler extends ChannelDuplexHandler {
         this.invalidRequests = new InvalidRequestThrottle(clock.getAsLong());
     }
 
-    /** Counts a request that was refused without being read. */
+    /** Counts a request that was rejected without being read. */
     public void onInvalidRequest(long bytes) {
         throttleNanos = Math.max(throttleNanos, invalidRequests.pauseNanos(bytes, clock.getAsLong()));
     }
@@ -132,11 +132,11 @@ public final class FairReadHandler extends ChannelDuplexHandler {
         }
         long before = turnStartNanos;
         while (!waiting.isEmpty()) {
-            ByteBuf piece = nextPiece();
-            int bytes = piece.readableBytes();
-            ctx.fireChannelRead(piece);
+            ByteBuf chunk = nextChunk();
+            int bytes = chunk.readableBytes();
+            ctx.fireChannelRead(chunk);
             long now = clock.getAsLong();
-            adaptPieceSize(bytes, now - before);
+            adaptChunkSize(bytes, now - before);
             before = now;
             if (wastedFramesInTurn >= FLOOD_FRAMES) {
                 long pause = floods.pauseNanos(now - turnStartNanos, now);
@@ -149,16 +149,16 @@ public final class FairReadHandler extends ChannelDuplexHandler {
         }
     }
 
-    private ByteBuf nextPiece() {
+    private ByteBuf nextChunk() {
         ByteBuf first = waiting.element();
-        return first.readableBytes() > pieceBytes ? first.readRetainedSlice(pieceBytes) : waiting.remove();
+        return first.readableBytes() > chunkBytes ? first.readRetainedSlice(chunkBytes) : waiting.remove();
     }
 
-    private void adaptPieceSize(int bytes, long nanos) {
+    private void adaptChunkSize(int bytes, long nanos) {
         if (nanos > TURN_NANOS) {
-            pieceBytes = Math.max(MIN_PIECE_BYTES, pieceBytes / 2);
-        } else if (bytes == pieceBytes && nanos < TURN_NANOS / 4) {
-            pieceBytes = Math.min(MAX_PIECE_BYTES, pieceBytes * 2);
+            chunkBytes = Math.max(MIN_CHUNK_BYTES, chunkBytes / 2);
+        } else if (bytes == chunkBytes && nanos < TURN_NANOS / 4) {
+            chunkBytes = Math.min(MAX_CHUNK_BYTES, chunkBytes * 2);
         }
     }
 

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts the fields of a request before it is read. A field of two bytes may become an object of fifty or more, so a
- * request of an allowed length could take a large part of the heap.
+ * Counts the fields of a request before it is parsed. A field of two bytes may become an object of fifty bytes or more,
+ * so a request of an allowed length could take a large part of the heap.
  */
 public final class FieldCount {
     /** Shorter requests are not counted, because the objects that they become are small enough. */
@@ -33,7 +33,7 @@ public final class FieldCount {
     /** More fields than an operation of a transaction needs. */
     private static final int FIELDS_PER_OPERATION = 24;
 
-    /** Deeper messages are refused when they are read. */
+    /** Deeper messages are rejected by the parser. */
     private static final int MAX_LEVELS = 1100;
 
     private final int maxOperations;
@@ -48,8 +48,8 @@ public final class FieldCount {
      * Counts the fields of a request without creating objects.
      *
      * @param maxOperations how many messages one field may hold; only transactions have such fields
-     * @return about what the objects of the parsed request take, without the content of its fields
-     * @throws io.grpc.StatusRuntimeException if there are more, or too many fields altogether
+     * @return the estimated heap size of the parsed request, without the content of its fields
+     * @throws io.grpc.StatusRuntimeException if the request has too many operations or too many fields
      */
     public static long check(InputStream request, Descriptor type, int maxOperations) {
         FieldCount count = new FieldCount(maxOperations);
@@ -62,14 +62,14 @@ public final class FieldCount {
         return (allowed - count.left) * FIELD_BYTES;
     }
 
-    /** Returns about what a parsed request takes. Text may take two bytes for each one, and a proposal is a copy. */
+    /** Estimates the heap size of a parsed request. Strings may double in size, and a proposal is a copy. */
     public static long heapBytes(Message request) {
         return 2L * request.getSerializedSize() + FIELD_BYTES * objects(request);
     }
 
     private static long objects(Message message) {
         long count = 2 + objects(message.getUnknownFields());
-        // Reflection is slow, and most of all in a new JVM, so the usual requests do without it.
+        // Reflection is slow, especially in a new JVM, so the most common requests avoid it.
         if (message instanceof TxnRequest txn) {
             return count
                     + objects(txn.getCompareList())

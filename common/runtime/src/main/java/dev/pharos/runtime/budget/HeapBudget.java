@@ -13,17 +13,18 @@ import java.util.stream.Stream;
  * The parent of all memory limits of a process. Each process has one class, its memory plan, that declares the parts of
  * its heap here. Thread-safe.
  *
- * <p>There are two kinds of parts. A <em>measured</em> part is state that the process cannot refuse, such as the keys
+ * <p>There are two kinds of parts. A <em>measured</em> part is state that the process cannot reject, such as the keys
  * of a member. What the measured parts leave is the <em>pool</em>, from which the <em>shared</em> parts draw: the
  * memory that clients make the process hold. The limits of the shared parts add up to more than the pool, so that any
- * one of them can be large. Their use cannot: a charge that does not fit into the pool is rejected, and when the pool
- * shrinks, {@link #rebalance} evicts the calls and connections of the tenants that hold the most.
+ * single part can be large. Their total use is limited by the pool: a charge that does not fit into the pool is
+ * rejected, and when the pool shrinks, {@link #rebalance} evicts the calls and connections of the tenants that hold the
+ * most.
  */
 public final class HeapBudget {
     /** How often a process calls {@link #rebalance}. The heap above the capacity absorbs the growth in between. */
     public static final Duration REBALANCE_INTERVAL = Duration.ofMillis(100);
 
-    /** Enough for a tenant with a few locks, registrations and watches, however much the others hold. */
+    /** Enough for a tenant with a few locks, registrations and watches, regardless of other tenants. */
     private static final long MIN_SHARE_BYTES = 128 << 10;
 
     private final long capacityBytes;
@@ -45,7 +46,7 @@ public final class HeapBudget {
         return capacityBytes;
     }
 
-    /** Returns the size of this process's heap. Only memory plans may ask for it. */
+    /** Returns the size of this process's heap. Only memory plans may call this method. */
     public static long heapBytes() {
         return Runtime.getRuntime().maxMemory();
     }
@@ -67,9 +68,9 @@ public final class HeapBudget {
     }
 
     /**
-     * Adds a share that reports its refusals.
+     * Adds a share that reports its rejections.
      *
-     * @param onRejection is told of each charge that is rejected; must not block
+     * @param onRejection is called for each charge that is rejected; must not block
      */
     public FairBudget share(String name, long limitBytes, Consumer<Tenant> onRejection) {
         FairBudget budget = new FairBudget(pool, limitBytes, 0, onRejection);

@@ -3,8 +3,8 @@ package dev.pharos.runtime.budget;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits one connection to a megabyte of long invalid requests per second. Such requests are refused at once, so
- * nothing else slows down a client that repeats them. A single mistake costs no pause. Owned by the event loop of the
+ * Limits one connection to a megabyte of long invalid requests per second. Such requests are rejected immediately, so
+ * nothing else slows down a client that repeats them. A single request causes no pause. Owned by the event loop of the
  * connection.
  */
 public final class InvalidRequestThrottle {
@@ -18,7 +18,7 @@ public final class InvalidRequestThrottle {
         this.bytes = new TokenBucket(0, NANOS_PER_BYTE, nowNanos);
     }
 
-    /** Counts an invalid request, and returns how long to wait before the next one is read. */
+    /** Counts an invalid request, and returns how long to wait before the next request is read. */
     public long pauseNanos(long requestBytes, long nowNanos) {
         if (requestBytes <= UNCOUNTED_BYTES) {
             return 0;

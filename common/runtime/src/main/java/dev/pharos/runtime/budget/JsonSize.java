@@ -3,8 +3,8 @@ package dev.pharos.runtime.budget;
 import dev.pharos.wire.value.Bytes;
 
 /**
- * Estimates what JSON takes once it is parsed, without parsing it. A value of two bytes becomes objects of about a
- * hundred, so the length of what a client has written says little about the memory that its reader needs.
+ * Estimates the heap size of parsed JSON, without parsing it. A value of two bytes becomes objects of about a hundred
+ * bytes, so the length of the input says little about the memory that its reader needs.
  */
 public final class JsonSize {
     /** The objects of one name or value. */
@@ -12,7 +12,7 @@ public final class JsonSize {
 
     private JsonSize() {}
 
-    /** Returns an upper bound. Delimiters within strings count, too, because a string may be JSON in its turn. */
+    /** Returns an upper bound. Delimiters within strings count, too, because a string may itself contain JSON. */
     public static long heapBytes(Bytes json) {
         long tokens = 1;
         for (int i = 0; i < json.length(); i++) {

@@ -21,7 +21,7 @@ public final class HttpConnections {
     private final HttpService.Limits limits;
     private final FairBudget memory;
 
-    /** By address. The connection that has been quiet for the longest time comes first. */
+    /** By address. The connection that has been idle for the longest time comes first. */
     private final Map<Tenant, Set<Connection>> open = new HashMap<>();
 
     private int count;
@@ -29,7 +29,8 @@ public final class HttpConnections {
     /**
      * Creates an empty set of connections.
      *
-     * @param memory is charged for the connections; when it is exceeded, the address that holds the most loses some
+     * @param memory is charged for the connections; when it is exceeded, connections of the address that holds the
+     *     most are closed
      */
     public HttpConnections(HttpService.Limits limits, FairBudget memory) {
         this.limits = limits;
@@ -45,7 +46,7 @@ public final class HttpConnections {
         return limits;
     }
 
-    /** Makes room for a new connection. Idle ones go before those that wait for an answer. */
+    /** Makes room for a new connection. Idle connections are closed before connections that await a response. */
     Connection admit(Channel channel) {
         if (count >= limits.maxConnections()) {
             Set<Connection> most = Collections.max(open.values(), Comparator.comparingInt(Set::size));
@@ -58,11 +59,11 @@ public final class HttpConnections {
         return new Connection(channel);
     }
 
-    /** A connection, and the memory of its current request and answer. */
+    /** A connection, and the memory of its current request and response. */
     final class Connection {
         final Tenant client;
 
-        /** Whether a request is complete, and not yet answered. */
+        /** Whether a complete request is waiting for its response. */
         boolean isWaiting;
 
         private final Channel channel;
@@ -80,7 +81,7 @@ public final class HttpConnections {
             charge(limits.connectionBytes());
         }
 
-        /** Counts more memory. That may close this connection, or another one. */
+        /** Charges more memory, which may close this or another connection. */
         void hold(long more) {
             if (isOpen) {
                 requestBytes += more;

@@ -46,9 +46,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of one connection, one at a time. A request that arrives before the previous answer is sent ends the
- * connection after that answer. Netty's aggregator is of no use here: it refuses requests by itself, without end, even
- * if nobody reads.
+ * Handles the requests of one connection, one at a time. If a request arrives before the previous response is sent, the
+ * connection is closed after that response. Netty's aggregator is unsuitable: it sends its own rejections without
+ * limit, even if the client does not read them.
  */
 final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     /** Names that no web site can have; they protect a loopback listener against DNS rebinding. */
@@ -61,10 +61,10 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
 
     private static final int HEADER_BYTES = 200;
 
-    /** A body may be this many times too large, and its sender still gets to read the refusal. */
+    /** A body is read up to this multiple of the limit, so that its sender can still receive the rejection. */
     private static final int MAX_EXCESS = 8;
 
-    /** How long a client that has ended its side may wait. Usually it is gone. */
+    /** How long a client that has half-closed the connection may wait. Such a client is usually gone. */
     private static final Duration HALF_CLOSED_TIMEOUT = Duration.ofSeconds(2);
 
     private final HttpService.Limits limits;
@@ -75,7 +75,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     private @Nullable HttpRequest head;
     private @Nullable Future<?> timeout;
     private CompletableFuture<Void> abandoned = new CompletableFuture<>();
-    private boolean isAnswering;
+    private boolean isResponding;
     private boolean isLast;
 
     private HttpExchange(
@@ -109,7 +109,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        // Tools such as nc end their side after the request, and still want the answer.
+        // Tools such as nc half-close the connection after the request, and still expect the response.
         ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         closeAfter(ctx, limits.timeout());
         ctx.channel().closeFuture().addListener(closed -> {
@@ -135,7 +135,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             isLast = true;
-            if (!isAnswering) {
+            if (!isResponding) {
                 detach(ctx.close());
             } else if (limits.isPersistent() && connection.isWaiting) {
                 closeAfter(ctx, HALF_CLOSED_TIMEOUT);
@@ -145,15 +145,19 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
-        if (isAnswering || !ctx.channel().isOpen()) {
+        if (isResponding || !ctx.channel().isOpen()) {
             isLast = true;
             ctx.channel().config().setAutoRead(false);
         } else if (part.decoderResult().isFailure()) {
-            reject(ctx, 400, "this is not a request in HTTP/1.1, or its path or its headers are too long");
+            reject(ctx, 400, "the request is not valid HTTP/1.1, or its path or headers are too long");
         } else if (part instanceof HttpRequest request) {
             head = request;
             if (isFromWebPage(ctx, request.headers())) {
-                reject(ctx, 403, "this port is for programs; call it as localhost, and not from a web page");
+                reject(
+                        ctx,
+                        403,
+                        "this port rejects requests from web pages; omit the Origin header, and on a"
+                                + " loopback address use localhost as the host name");
             } else if (HttpUtil.is100ContinueExpected(request)) {
                 detach(ctx.writeAndFlush(
                         new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE)));
@@ -171,7 +175,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
                 handle(ctx, Objects.requireNonNull(head));
             }
         } else if (content instanceof LastHttpContent || bodyBytes > (long) MAX_EXCESS * limits.maxBodyBytes()) {
-            reject(ctx, 413, "a body may have " + limits.maxBodyBytes() + " bytes here");
+            reject(ctx, 413, "the request body exceeds the limit of " + limits.maxBodyBytes() + " bytes");
         }
     }
 
@@ -187,11 +191,11 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
                 || !HttpUtil.isKeepAlive(head)
                 || !head.protocolVersion().isKeepAliveDefault();
         try {
-            answer(ctx, handler.handle(request));
+            respond(ctx, handler.handle(request));
         } catch (RejectedExecutionException busy) {
-            reject(ctx, 503, "too many requests are waiting; try again");
+            reject(ctx, 503, "too many requests are queued; retry later");
         } catch (RuntimeException failure) {
-            answer(ctx, CompletableFuture.failedFuture(failure));
+            respond(ctx, CompletableFuture.failedFuture(failure));
         }
     }
 
@@ -199,7 +203,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         String target = head.uri().startsWith("/") ? head.uri() : head.uri().replaceFirst("^https?://[^/]*", "");
         QueryStringDecoder uri = new QueryStringDecoder(target, StandardCharsets.UTF_8, true, MAX_PARAMETERS + 1, true);
         if (uri.parameters().values().stream().mapToInt(values -> values.size()).sum() > MAX_PARAMETERS) {
-            throw new IllegalArgumentException("it has more than " + MAX_PARAMETERS + " parameters");
+            throw new IllegalArgumentException("the query has more than " + MAX_PARAMETERS + " parameters");
         }
         connection.hold((long) HEADER_BYTES * uri.parameters().size());
         Bytes content = Bytes.wrapUnsafe(body.toByteArray());
@@ -218,19 +222,19 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
 
     private void reject(ChannelHandlerContext ctx, int status, String reason) {
         isLast = true;
-        answer(ctx, CompletableFuture.completedFuture(Reply.text(status, reason)));
+        respond(ctx, CompletableFuture.completedFuture(Reply.text(status, reason)));
     }
 
-    private void answer(ChannelHandlerContext ctx, CompletableFuture<Reply> reply) {
-        isAnswering = true;
+    private void respond(ChannelHandlerContext ctx, CompletableFuture<Reply> reply) {
+        isResponding = true;
         connection.isWaiting = true;
         if (limits.isPersistent()) {
             cancelTimeout();
         }
         detach(reply.exceptionally(failure -> {
                     System.getLogger(HttpService.class.getName())
-                            .log(System.Logger.Level.WARNING, "an HTTP request has failed: " + failure);
-                    return Reply.text(500, "the request has failed; the program's log has the reason");
+                            .log(System.Logger.Level.WARNING, "an HTTP request failed: " + failure);
+                    return Reply.text(500, "the request failed; see the log of this process for the cause");
                 })
                 .thenAccept(done -> {
                     if (ctx.executor().inEventLoop()) {
@@ -254,7 +258,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
             if (isLast || !done.isSuccess()) {
                 detach(ctx.close());
             } else {
-                isAnswering = false;
+                isResponding = false;
                 abandoned = new CompletableFuture<>();
             }
         });

@@ -26,14 +26,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The HTTP/1.1 server of the programs. It refuses the requests of web pages. */
+/** The HTTP/1.1 server of the Pharos tools. It rejects requests from web pages. */
 public final class HttpService implements AutoCloseable {
     /**
-     * What clients may use. If there are too many connections, or they hold too much memory, the address with the most
-     * loses one, so it locks nobody else out.
+     * The resource limits for clients. If there are too many connections, or they hold too much memory, the server
+     * closes a connection of the address that uses the most, so that one client cannot lock out the others.
      *
-     * @param connectionBytes what an idle connection is charged
-     * @param timeout for sending a request, and for reading an answer
+     * @param connectionBytes the memory charged for an idle connection
+     * @param timeout for sending a request, and for reading a response
      * @param isPersistent whether a connection takes further requests. If not, the timeout includes the handler's time
      */
     public record Limits(
@@ -46,7 +46,7 @@ public final class HttpService implements AutoCloseable {
      * A request.
      *
      * @param path decoded, and without the query
-     * @param abandoned completes on the event loop if the connection ends before the answer
+     * @param abandoned completes on the event loop if the connection closes before the response
      */
     public record Request(
             String method,
@@ -127,7 +127,7 @@ public final class HttpService implements AutoCloseable {
     /**
      * Serves requests on a given event loop.
      *
-     * @param loop from {@link #newEventLoop}; it ends with this service
+     * @param loop from {@link #newEventLoop}; it is shut down with this service
      */
     public HttpService(
             InetSocketAddress address,

@@ -33,7 +33,7 @@ public record BuildInfo(String version, String commit) {
         return new BuildInfo(build.getProperty("version", ""), commit.startsWith("$") ? "" : commit);
     }
 
-    /** Returns the line that all programs print for their version. */
+    /** Returns the line that all Pharos tools print for their version. */
     public String line() {
         return "Pharos Version: " + this;
     }

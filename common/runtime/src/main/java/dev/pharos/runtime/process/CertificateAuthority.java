@@ -72,7 +72,7 @@ public record CertificateAuthority(Identity identity) {
         return generate(Kind.LEAF, commonName, hosts, validity, identity);
     }
 
-    /** Replaces a revocation list by one with these certificates, in DER: etcd reads no other format. */
+    /** Writes a revocation list of these certificates in DER, because etcd reads no other format. */
     public void writeRevocationList(List<Identity> revoked, Path file) {
         Date now = Date.from(Instant.now());
         X509v2CRLBuilder list = new JcaX509v2CRLBuilder(identity.chain().get(0), now);
@@ -158,9 +158,9 @@ public record CertificateAuthority(Identity identity) {
     }
 
     private static void replace(Path file, byte[] content) throws IOException {
-        Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
         Files.createDirectories(
-                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         DurableFiles.replace(
                 file,
                 out -> out.write(content),

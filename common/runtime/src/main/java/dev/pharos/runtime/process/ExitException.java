@@ -5,7 +5,7 @@ import dev.pharos.runtime.text.TerminalText;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Ends the program with an exit code, and with a line on standard error unless the text is empty. */
+/** Exits the process with an exit code, and prints the message to standard error unless it is empty. */
 public final class ExitException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -16,7 +16,7 @@ public final class ExitException extends RuntimeException {
         this(code.number(), text, null);
     }
 
-    /** For a failure about which the program may also print a hint. */
+    /** For a failure about which the command may also print a hint. */
     public ExitException(ExitCode code, String text, Throwable cause) {
         this(code.number(), text, cause);
     }
@@ -27,7 +27,7 @@ public final class ExitException extends RuntimeException {
         this.text = text;
     }
 
-    /** Ends the program without printing anything. */
+    /** Exits the process without printing anything. */
     public static ExitException silent(int status) {
         return new ExitException(status, "", null);
     }

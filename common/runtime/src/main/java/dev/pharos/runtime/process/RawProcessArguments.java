@@ -50,7 +50,7 @@ public final class RawProcessArguments {
     private static List<String> readStrings(String file) {
         try {
             String text = ByteText.of(Files.readAllBytes(Path.of(file)));
-            // Each string ends with a zero byte, so the last part is none.
+            // Each string ends with a zero byte, so the last part is not a string.
             String[] parts = text.split("\0", -1);
             return Arrays.asList(parts).subList(0, parts.length - 1);
         } catch (IOException elsewhere) {

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Lets a command react to SIGINT and SIGTERM. A shutdown hook records the signal, and delays the end of the JVM until
+ * Lets a command react to SIGINT and SIGTERM. A shutdown hook records the signal, and delays the exit of the JVM until
  * the command has set the exit code. Thread-safe.
  */
 public final class ShutdownSignals {
@@ -34,7 +34,7 @@ public final class ShutdownSignals {
         return received.isDone();
     }
 
-    /** Waits for a signal, but no longer than this. Returns whether there was one. */
+    /** Waits for a signal, up to the given time. Returns whether a signal was received. */
     public boolean await(Duration time) throws InterruptedException {
         try {
             received.get(time.toNanos(), TimeUnit.NANOSECONDS);
@@ -53,14 +53,14 @@ public final class ShutdownSignals {
         }
     }
 
-    /** Sets the exit code, and so ends the JVM if a signal was received. */
+    /** Sets the exit code, which stops the JVM if a signal was received. */
     public void end(int status) {
         exitStatus.complete(status);
         try {
-            // A JVM that goes on after the command must not end with its code.
+            // A JVM that keeps running after the command must not exit with the command's exit code.
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException shuttingDown) {
-            // The hook runs already, and ends the JVM.
+            // The hook is already running, and stops the JVM.
         }
     }
 }

@@ -15,8 +15,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The metrics of a program, kept in Dropwizard Metrics and written as Prometheus' text. Dropwizard knows neither labels
- * nor help lines, so a label is part of the name in its registry, and the help is kept here. Thread-safe.
+ * The metrics of a tool, kept in Dropwizard Metrics and written in the Prometheus text format. Dropwizard supports
+ * neither labels nor help lines, so a label is part of the name in its registry, and the help is kept here.
+ * Thread-safe.
  */
 public final class ToolMetrics {
     private final MetricRegistry registry = new MetricRegistry();
@@ -40,7 +41,7 @@ public final class ToolMetrics {
     /**
      * Creates an empty set of metrics.
      *
-     * @param prefix begins all names
+     * @param prefix the prefix of all metric names
      */
     public ToolMetrics(String prefix) {
         this.prefix = prefix;
@@ -63,7 +64,7 @@ public final class ToolMetrics {
         return this;
     }
 
-    /** Declares a gauge whose labels come and go. The source is called by {@link #text}. */
+    /** Declares a gauge whose set of labels changes over time. The source is called by {@link #text}. */
     public void addSamples(String name, String help, Supplier<List<Sample>> source) {
         helpByName.put(prefix + name, help);
         samplesByName.put(prefix + name, source);
@@ -73,14 +74,14 @@ public final class ToolMetrics {
     public void addMemory(HeapBudget heap) {
         addSamples(
                 "memory_bytes",
-                "Heap that a part of the memory plan uses.",
+                "Heap memory used by each part of the memory plan, in bytes.",
                 () -> heap.parts().stream()
                         .map(part -> new Sample(Map.of("part", part.name()), (double)
                                 part.usedBytes().getAsLong()))
                         .toList());
         addSamples(
                 "memory_limit_bytes",
-                "Heap that the part may use.",
+                "Heap memory limit of each part of the memory plan, in bytes.",
                 () -> heap.parts().stream()
                         .map(part -> new Sample(Map.of("part", part.name()), (double) part.limitBytes()))
                         .toList());

@@ -64,7 +64,7 @@ public enum JsonEscaping {
         return special == 0;
     }
 
-    /** Whether no variant escapes the character. Most texts consist of these, and are copied in one piece. */
+    /** Whether no variant escapes the character. Most strings have only such characters, and are copied whole. */
     private static boolean isPlain(char each) {
         return each >= ' ' && each < 0x7f && each != '"' && each != '\\' && each != '<' && each != '>' && each != '&';
     }

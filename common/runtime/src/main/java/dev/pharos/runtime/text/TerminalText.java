@@ -25,7 +25,8 @@ public final class TerminalText {
     }
 
     /**
-     * Quotes a word for a POSIX shell if necessary. Operators paste commands, so a name must not be able to add one.
+     * Quotes a word for a POSIX shell if necessary. Operators paste commands, so a name must not be able to inject a
+     * command.
      */
     public static String shellWord(String word) {
         return word.matches("[\\w./:@][\\w./:@,=+-]*") ? word : "'" + word.replace("'", "'\\''") + "'";
