@@ -11,7 +11,7 @@ import dev.pharos.spring.coordination.GuardedMethodPostProcessor;
 import dev.pharos.spring.coordination.Leaderships;
 import dev.pharos.spring.coordination.NamedLocks;
 import dev.pharos.spring.integration.PharosLockRegistry;
-import dev.pharos.spring.internal.actuator.OwnHealth;
+import dev.pharos.spring.internal.actuator.InstanceHealth;
 import dev.pharos.spring.internal.actuator.PharosEndpoint;
 import dev.pharos.spring.internal.actuator.PharosHealthIndicator;
 import dev.pharos.spring.internal.config.ConfigProperties;
@@ -58,7 +58,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 @ConditionalOnBooleanProperty(name = "pharos.enabled", matchIfMissing = true)
 @EnableConfigurationProperties({PharosProperties.class, ConfigProperties.class, ConfigProperties.Start.class})
 public final class PharosAutoConfiguration {
-    /** Spring Cloud makes the bootstrap context a bean. Contexts that tests create without a start have none. */
+    /** Spring Cloud makes the bootstrap context a bean. Tests can create contexts that have no bootstrap context. */
     private static <T> @Nullable T fromBootstrap(ObjectProvider<BootstrapContext> bootstrap, Class<T> type) {
         BootstrapContext context = bootstrap.getIfUnique();
         return context == null ? null : context.getOrElse(type, null);
@@ -115,9 +115,9 @@ public final class PharosAutoConfiguration {
     @ConditionalOnBean(ContextRefresher.class)
     ConfigRefresher pharosConfigRefresher(
             ConfigurableApplicationContext context, ObjectProvider<ImportedConfig> config) {
-        OwnHealth own = new OwnHealth(context);
+        InstanceHealth health = new InstanceHealth(context);
         return new ConfigRefresher(
-                context, Optional.ofNullable(config.getIfAvailable()), own::instance, own::healthProblem);
+                context, Optional.ofNullable(config.getIfAvailable()), health::instance, health::healthProblem);
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -144,7 +144,7 @@ public final class PharosAutoConfiguration {
         MeterBinder pharosConfigMetrics(ObjectProvider<ImportedConfig> config) {
             return meters -> config.ifAvailable(imported -> Gauge.builder(
                             "pharos.config.outdated", () -> imported.problem().isPresent() ? 1 : 0)
-                    .description("1 while the application has refused the cluster's configuration, or can't read it")
+                    .description("1 if the application rejected or cannot read the cluster's configuration")
                     .register(meters));
         }
 

@@ -41,8 +41,8 @@ abstract class ApplicationFixture {
     static class Minimal {}
 
     @BeforeEach
-    void startServer(@TempDir Path folder) throws InterruptedException {
-        cluster = LocalCluster.start(folder, "--bcrypt-cost=4");
+    void startServer(@TempDir Path directory) throws InterruptedException {
+        cluster = LocalCluster.start(directory, "--bcrypt-cost=4");
         client = Client.connect(cluster.clientUrl());
     }
 

@@ -119,11 +119,11 @@ class ConfigImportTest extends ApplicationFixture {
         client.kv().put("config/orders.yml", "greeting: good\npool.size: 5");
         ApplicationContext application = start(TypedBeans.class, IMPORT);
         Map<String, String> reasons = Map.of(
-                "shop.days: three", "config/orders.yml: shop.days can't be bound to int",
+                "shop.days: three", "config/orders.yml: shop.days cannot be bound to int",
                 "shop.days: -1", "config/orders.yml: shop.days is invalid: must be",
-                "divisor: one", "config/orders.yml: divisor can't be bound to int",
-                "logging.level.a: LOUD", "config/orders.yml: logging.level.a can't be bound",
-                "shop.days: 5\ndivisor: 0", "config/orders.yml: the bean scopedTarget.divisor has failed with it");
+                "divisor: one", "config/orders.yml: divisor cannot be bound to int",
+                "logging.level.a: LOUD", "config/orders.yml: logging.level.a cannot be bound",
+                "shop.days: 5\ndivisor: 0", "config/orders.yml: the bean scopedTarget.divisor failed with the new");
 
         reasons.forEach((line, reason) -> {
             client.kv().put("config/orders.yml", "greeting: bad\npool.size: 5\n" + line);
@@ -168,7 +168,7 @@ class ConfigImportTest extends ApplicationFixture {
     void a_change_that_needs_a_restart_says_so(CapturedOutput output) {
         start(Beans.class, IMPORT, "logging.level.dev.pharos.spring=info");
         client.kv().put("config/orders/spring/datasource/url", "jdbc:other");
-        await().until(() -> output.getAll().contains("only a restart applies spring.datasource.url"));
+        await().until(() -> output.getAll().contains("a restart is required to apply spring.datasource.url"));
     }
 
     @Test
@@ -371,7 +371,7 @@ class ConfigImportTest extends ApplicationFixture {
         assertThat(application.getBeansOfType(Client.class)).isEmpty();
 
         assertThatThrownBy(() -> start(Beans.class, IMPORT + "localhost:2379"))
-                .hasMessageContaining("contains an address");
+                .hasMessageContaining("must not contain an address");
     }
 
     @Test

@@ -30,8 +30,9 @@ class ConnectionTest extends ApplicationFixture {
     static class NoBeans {}
 
     @Test
-    void the_embedded_server_keeps_its_data_and_serves_the_import(@TempDir Path folder) {
-        String[] properties = {EMBEDDED, ANY_PORT, "pharos.embedded.data-dir=" + folder, "spring.config.import=pharos:"
+    void the_embedded_server_keeps_its_data_and_serves_the_import(@TempDir Path directory) {
+        String[] properties = {
+            EMBEDDED, ANY_PORT, "pharos.embedded.data-dir=" + directory, "spring.config.import=pharos:"
         };
         try (ConfigurableApplicationContext first = start(NoBeans.class, properties)) {
             first.getBean(Client.class).kv().put("config/orders/greeting", "kept");
@@ -43,8 +44,8 @@ class ConnectionTest extends ApplicationFixture {
     }
 
     @Test
-    void a_failed_start_stops_the_embedded_server(@TempDir Path folder) {
-        String data = "pharos.embedded.data-dir=" + folder;
+    void a_failed_start_stops_the_embedded_server(@TempDir Path directory) {
+        String data = "pharos.embedded.data-dir=" + directory;
         try (ConfigurableApplicationContext first = start(NoBeans.class, EMBEDDED, ANY_PORT, data)) {
             first.getBean(Client.class).kv().put("config/orders.yml", "a: [");
         }

@@ -281,7 +281,7 @@ class CoordinationTest extends ApplicationFixture {
         jobs.ship(1, () -> {
             beginStop(stopping);
             assertThatThrownBy(CompletableFuture.runAsync(() -> jobs.shipPatiently(1))::join)
-                    .hasMessageContaining("the application stops");
+                    .hasMessageContaining("the application is shutting down");
             assertThat(CompletableFuture.runAsync(jobs::sweep)).succeedsWithin(Duration.ofMinutes(1));
             return jobs.ship(2, () -> "nested");
         });

@@ -44,7 +44,7 @@ class SecureClusterTest extends ApplicationFixture {
     private static final String PASSWORD = "secret";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     static class Jobs {
         @PharosLocked("orders.report")
@@ -67,7 +67,7 @@ class SecureClusterTest extends ApplicationFixture {
                 Jobs.class,
                 "pharos.tls.ca-cert=" + certificate.file(),
                 "pharos.auth.username=orders",
-                "pharos.auth.password-file=" + Files.writeString(folder.resolve("password"), PASSWORD + "\n"),
+                "pharos.auth.password-file=" + Files.writeString(directory.resolve("password"), PASSWORD + "\n"),
                 "spring.config.import=pharos:",
                 "pharos.discovery.port=8080",
                 "pharos.discovery.fail-fast=true",
@@ -92,9 +92,9 @@ class SecureClusterTest extends ApplicationFixture {
     private TestCertificate restartWithTls() throws InterruptedException {
         client.close();
         cluster.close();
-        TestCertificate certificate = TestCertificate.create(folder, "server");
+        TestCertificate certificate = TestCertificate.create(directory, "server");
         cluster = LocalCluster.start(
-                folder.resolve("data"),
+                directory.resolve("data"),
                 "--bcrypt-cost=4",
                 "--cert-file=" + certificate.file(),
                 "--key-file=" + certificate.key());

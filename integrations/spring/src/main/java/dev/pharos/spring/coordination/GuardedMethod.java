@@ -60,11 +60,14 @@ final class GuardedMethod {
         Class<?> result = method.getReturnType();
         Assert.isTrue(
                 (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0,
-                "it must not be private, static or final");
-        Assert.isTrue(election.isEmpty() || result == void.class, "it must return void, because it may be skipped");
+                "the method must not be private, static or final");
+        Assert.isTrue(
+                election.isEmpty() || result == void.class,
+                "the method must return void, because only the leader runs it");
         Assert.isTrue(
                 !isAsynchronous(method),
-                "it returns before its work is done; use DistributedLock.acquireAsync instead");
+                "the method is asynchronous and returns before its work is done;"
+                        + " use DistributedLock.acquireAsync instead");
     }
 
     private static boolean isAsynchronous(Method method) {
@@ -85,9 +88,11 @@ final class GuardedMethod {
         String name = locked.value().isEmpty() ? defaultName : environment.resolveRequiredPlaceholders(locked.value());
         Duration waitFor = DurationStyle.detectAndParse(environment.resolveRequiredPlaceholders(locked.waitFor()));
         Duration hold = DurationStyle.detectAndParse(environment.resolveRequiredPlaceholders(locked.holdAtLeast()));
-        Assert.isTrue(!name.contains("#") || name.contains("#{"), "write #{#id} and not #id in the name of the lock");
-        Assert.isTrue(!waitFor.isNegative() && !hold.isNegative(), "a duration is negative");
-        Assert.isTrue(waitFor.isZero() || hold.isZero(), "waitFor would repeat the run that holdAtLeast prevents");
+        Assert.isTrue(!name.contains("#") || name.contains("#{"), "in the lock name, write #{#id} instead of #id");
+        Assert.isTrue(!waitFor.isNegative() && !hold.isNegative(), "waitFor and holdAtLeast must not be negative");
+        Assert.isTrue(
+                waitFor.isZero() || hold.isZero(),
+                "waitFor and holdAtLeast cannot be combined, because a waiting caller would repeat the run");
         return new LockRule(
                 new SpelExpressionParser().parseExpression(name, ParserContext.TEMPLATE_EXPRESSION), waitFor, hold);
     }
@@ -140,7 +145,7 @@ final class GuardedMethod {
         }
     }
 
-    /** The hold starts before the work, so that it also survives a crash. Without it, the work must still be done. */
+    /** The hold starts before the work, so that it also survives a crash. The work runs even if the hold fails. */
     private void startMinimumHold(NamedLocks locks, String name) {
         Duration time = lock.orElseThrow().holdAtLeast();
         try {
@@ -149,7 +154,7 @@ final class GuardedMethod {
             }
         } catch (CallFailedException failure) {
             LOG.warn(LogMessage.format(
-                    "%s may run again before holdAtLeast has passed: %s", this, failure.getMessage()));
+                    "%s may run again before holdAtLeast has elapsed: %s", this, failure.getMessage()));
         }
     }
 
@@ -158,7 +163,7 @@ final class GuardedMethod {
             named.unlock();
         } catch (LockLostException lost) {
             LOG.warn(LogMessage.format(
-                    "%s lost the lock %s while it ran, so another caller may have run at the same time", this, name));
+                    "%s lost the lock %s while running, so another caller may have run concurrently", this, name));
         }
     }
 
@@ -194,13 +199,12 @@ final class GuardedMethod {
             if (!named.tryLock(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {
                 throw new LockNotAcquiredException(this + " did not run, because the lock " + name
                         + (lock.orElseThrow().holdAtLeast().isZero()
-                                ? " was held by another caller; it waited " + DurationText.of(timeout)
-                                        + ", as set by waitFor"
-                                : " is held by another caller, or by the holdAtLeast of an earlier run"));
+                                ? " was held by another caller (waitFor is " + DurationText.of(timeout) + ")"
+                                : " is held by another caller, or holdAtLeast of an earlier run has not elapsed"));
             }
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
-            throw new LockNotAcquiredException(this + " was interrupted while it waited for the lock " + name);
+            throw new LockNotAcquiredException(this + " was interrupted while waiting for the lock " + name);
         }
     }
 

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.commons.logging.LogFactory;
 
 /**
- * Counts work that a lock or a leadership protects, so that a stopping application doesn't pass these on too early.
- * Spring's schedulers don't always wait for their jobs. Thread-safe.
+ * Counts work that a lock or a leadership protects, so that a stopping application does not release the lock or
+ * leadership too early. Spring's schedulers don't always wait for their jobs. Thread-safe.
  */
 final class InFlightCounter {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
@@ -18,7 +18,9 @@ final class InFlightCounter {
 
     private boolean isClosed;
 
-    /** After {@link #close}, only nested work may begin: without it, the work that the stop waits for would break. */
+    /**
+     * After {@link #close}, only nested work may begin: rejecting it would break the work that the shutdown waits for.
+     */
     synchronized boolean mayBegin() {
         return !isClosed || depths.containsKey(Thread.currentThread());
     }
@@ -46,7 +48,7 @@ final class InFlightCounter {
         return isClosed && depths.isEmpty();
     }
 
-    /** Refuses new work, and waits for the rest. Warns if some still runs after the timeout. */
+    /** Rejects new work, and waits for running work. Logs a warning if work is still running after the timeout. */
     synchronized void close(String protection) {
         isClosed = true;
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
@@ -59,8 +61,8 @@ final class InFlightCounter {
         }
         if (!depths.isEmpty()) {
             LogFactory.getLog(InFlightCounter.class)
-                    .warn("The application stops while work under " + protection
-                            + " still runs. Another instance may begin before it has ended.");
+                    .warn("The application is shutting down, but work protected by " + protection
+                            + " is still running. Another instance may start the same work concurrently.");
         }
     }
 }

@@ -157,7 +157,8 @@ public final class NamedLocks implements AutoCloseable {
         }
 
         private LockNotAcquiredException stopping() {
-            return new LockNotAcquiredException(name + " was not acquired, because the application stops");
+            return new LockNotAcquiredException(
+                    "cannot acquire the lock " + name + ": the application is shutting down");
         }
 
         @Override

@@ -44,7 +44,7 @@ class BootVersionsTest extends ProcessFixture {
             await().until(() -> get(root + "/shop").endsWith("Zürich 3"));
             client.kv().put("config/orders/shop/days", "three");
             await().until(() ->
-                    get(root + "/actuator/health").contains("config/orders/shop/days: shop.days can't be bound"));
+                    get(root + "/actuator/health").contains("config/orders/shop/days: shop.days cannot be bound"));
             assertThat(get(root + "/shop")).endsWith("Zürich 3");
             client.kv().delete("config/orders/shop/days");
             await().until(() -> get(root + "/shop").endsWith("Zürich 0"));
@@ -59,7 +59,7 @@ class BootVersionsTest extends ProcessFixture {
 
         assertThat(orders.process().waitFor()).isOne();
         assertThat(orders.output())
-                .contains("needs Spring Boot 4.x, but the application has 3.5.", "spring-boot3-starter-pharos")
+                .contains("requires Spring Boot 4.x, but the application uses 3.5.", "spring-boot3-starter-pharos")
                 .doesNotContain("Caused by");
     }
 }

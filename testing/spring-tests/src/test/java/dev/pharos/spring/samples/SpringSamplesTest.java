@@ -89,7 +89,7 @@ class SpringSamplesTest extends ProcessFixture {
         assertThat(get("http://127.0.0.1:" + port + "/ui/")).contains("<title>");
         orders.stop();
         assertThat(orders.output())
-                .contains("server listens at http://127.0.0.1:" + port, "Deregistered orders")
+                .contains("server is listening at http://127.0.0.1:" + port, "Deregistered orders")
                 .doesNotContain("ERROR");
     }
 

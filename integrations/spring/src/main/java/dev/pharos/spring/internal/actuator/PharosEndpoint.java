@@ -17,7 +17,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
-/** {@code /actuator/pharos}: what this application knows from Pharos. It makes no request, and shows no values. */
+/** {@code /actuator/pharos}: this application's view of Pharos. It makes no request, and shows no values. */
 @Endpoint(id = "pharos")
 public final class PharosEndpoint {
     private final ObjectProvider<DiscoveryClient> discovery;
@@ -28,9 +28,9 @@ public final class PharosEndpoint {
     /**
      * The response.
      *
-     * @param services those that the application has looked up
+     * @param services the services that the application has looked up
      * @param config the imported keys, with their revisions
-     * @param configProblem why they aren't those of the cluster; empty if they are
+     * @param configProblem why the imported keys differ from the cluster's; empty if they are current
      * @param leaderships for each election, whether this instance leads
      */
     public record Overview(

@@ -14,7 +14,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 
 /**
- * Reports whether the cluster can answer a linearizable read. By default a failure is {@code UNKNOWN}, which doesn't
+ * Reports whether the cluster can serve a linearizable read. By default a failure is {@code UNKNOWN}, which doesn't
  * change the health of the application: otherwise, an outage of the registry would take all services down. Thread-safe.
  */
 public final class PharosHealthIndicator implements HealthIndicator {
@@ -51,7 +51,7 @@ public final class PharosHealthIndicator implements HealthIndicator {
         try {
             client.kv().withTimeout(properties.timeout()).get("health");
         } catch (CallFailedException failure) {
-            // As for "etcdctl endpoint health", a cluster that denies this one key works.
+            // As for "etcdctl endpoint health", a cluster that denies permission for this key is healthy.
             if (!failure.is(EtcdError.PERMISSION_DENIED)) {
                 health.status(new Status(properties.failureStatus().toUpperCase(Locale.ROOT)))
                         .withDetail("error", String.valueOf(failure.getMessage()));

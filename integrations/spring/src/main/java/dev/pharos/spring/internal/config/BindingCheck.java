@@ -42,8 +42,8 @@ import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
 
 /**
- * Binds properties to new objects that nobody uses, to see whether the application could take them. That includes what
- * only the next start would bind. One thread.
+ * Binds properties to throwaway objects, to check whether the application would accept them. The check includes
+ * properties that only the next startup would bind. Not thread-safe.
  */
 final class BindingCheck {
     private final ConfigurableApplicationContext context;
@@ -59,18 +59,18 @@ final class BindingCheck {
     /**
      * Checks a change.
      *
-     * @param beans those that it concerns
+     * @param beans the beans that the change affects
      * @throws InvalidConfigException with the key and the reason
      */
     void check(ConfigChange change, Collection<ConfigurationPropertiesBean> beans) {
         List<Consumer<ConfigurableEnvironment>> bindings = new ArrayList<>();
         bindings.add(
                 environment -> binder(environment).bind("logging.level", Bindable.mapOf(String.class, LogLevel.class)));
-        beans.forEach(bean -> bindings.add(environment -> bindAnew(bean, environment, handler(bean))));
+        beans.forEach(bean -> bindings.add(environment -> bindNewInstance(bean, environment, handler(bean))));
         addValues(bindings);
         for (Consumer<ConfigurableEnvironment> binding : bindings) {
             Optional<InvalidConfigException> failure = failureOf(binding, change.next(), change);
-            // What fails with the present values, too, can't be bound in this way.
+            // A binding that also fails with the current values cannot be checked in this way.
             if (failure.isPresent()
                     && !failure.map(Throwable::getMessage)
                             .equals(failureOf(binding, context.getEnvironment(), change)
@@ -81,7 +81,7 @@ final class BindingCheck {
     }
 
     /** Returns a new object of a bean's class, with the values of an environment. */
-    Object bindAnew(ConfigurationPropertiesBean bean, ConfigurableEnvironment environment, BindHandler handler) {
+    Object bindNewInstance(ConfigurationPropertiesBean bean, ConfigurableEnvironment environment, BindHandler handler) {
         Bindable<?> original = bean.asBindTarget();
         Bindable<?> target = Bindable.of(ClassUtils.getUserClass(Objects.requireNonNull(bean.getInstance())))
                 .withAnnotations(original.getAnnotations())
@@ -196,7 +196,9 @@ final class BindingCheck {
             return Optional.of(explain(failure, change));
         } catch (WrongValueException failure) {
             return Optional.of(rejection(
-                    failure.property, " can't be bound to " + failure.getMessage() + ": " + reasonOf(failure), change));
+                    failure.property,
+                    " cannot be bound to " + failure.getMessage() + ": " + reasonOf(failure),
+                    change));
         }
     }
 
@@ -213,7 +215,7 @@ final class BindingCheck {
         }
         return rejection(
                 failure.getName().toString(),
-                " can't be bound to " + failure.getTarget().getType() + ": " + reasonOf(failure),
+                " cannot be bound to " + failure.getTarget().getType() + ": " + reasonOf(failure),
                 change);
     }
 

@@ -22,7 +22,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 
-/** What the environment would be with other files. Making one changes nothing. */
+/** A preview of the environment with different configuration files. Creating a preview has no side effects. */
 final class ConfigChange {
     static final String DECRYPTED = DecryptEnvironmentPostProcessor.DECRYPTED_PROPERTY_SOURCE_NAME;
 
@@ -66,7 +66,7 @@ final class ConfigChange {
         this.before = valuesOf(present);
         this.after = valuesOf(next);
         changed.addAll(ConfigVersion.differences(before, after));
-        // A list replaces that of a lower source as a whole, whose further elements still have their names.
+        // A list replaces the whole list of a lower source, but the extra elements of that list keep their names.
         ConfigVersion.differences(elementsOf(present), elementsOf(next))
                 .forEach(name -> changed.add(name.substring(name.indexOf('\n') + 1)));
         this.removed = changed.stream()
@@ -101,7 +101,7 @@ final class ConfigChange {
                 .orElse(scope.singles() + property.replace('.', '/'));
     }
 
-    /** Returns all properties. A placeholder is replaced by what it stands for, unless that is random. */
+    /** Returns all properties. Placeholders are resolved, unless their value is random. */
     private static Map<String, String> valuesOf(ConfigurableEnvironment environment) {
         Map<String, String> values = rawValues(environment.getPropertySources().stream());
         values.replaceAll((name, text) -> {
@@ -153,18 +153,18 @@ final class ConfigChange {
     }
 
     /**
-     * Notes the changed properties below a prefix that only a start reads.
+     * Records the changed properties under a prefix that is read only at startup.
      *
-     * @param atStart those that differ from the values which the start has read, with these values
+     * @param atStart the startup value of each property that has changed since startup
      */
-    void noteUnread(String prefix, Map<String, String> atStart) {
+    void trackStartupProperties(String prefix, Map<String, String> atStart) {
         changed.stream()
                 .filter(name -> canonical(prefix).isAncestorOf(canonical(name)))
                 .forEach(name -> atStart.putIfAbsent(name, before.getOrDefault(name, "")));
         atStart.entrySet().removeIf(property -> property.getValue().equals(after.getOrDefault(property.getKey(), "")));
     }
 
-    boolean concerns(String prefix) {
+    boolean affects(String prefix) {
         ConfigurationPropertyName parent = canonical(prefix);
         return changed.stream().map(ConfigChange::canonical).anyMatch(parent::isAncestorOf);
     }
@@ -186,10 +186,10 @@ final class ConfigChange {
                 .toList();
     }
 
-    /** Returns the key that sets a property, and the changed keys unless it is one of them. */
+    /** Returns the key that sets a property, followed by the changed keys unless that key has changed. */
     String keyOf(String property) {
         String key = keys.getOrDefault(canonical(property), "");
         String all = String.join(", ", changedKeys);
-        return changedKeys.contains(key) ? key : key.isEmpty() ? all : key + ", after the change of " + all;
+        return changedKeys.contains(key) ? key : key.isEmpty() ? all : key + ", after a change to " + all;
     }
 }

@@ -49,9 +49,9 @@ import org.springframework.util.ReflectionUtils;
 import reactor.core.publisher.Flux;
 
 /**
- * Refreshes the application when an imported key changes, wholly or not at all. It differs from Spring Cloud's refresh
- * in that it checks the values first, binds only the beans that they concern, resets what is no longer set, and goes
- * back if a bean fails all the same. It runs on the follower's thread.
+ * Refreshes the application when an imported key changes, atomically. Unlike Spring Cloud's refresh, it validates the
+ * values first, binds only the affected beans, resets properties that are no longer set, and rolls back if a bean fails
+ * nevertheless. It runs on the follower's thread.
  */
 public final class ConfigRefresher implements ApplicationListener<ApplicationReadyEvent> {
     private static final Log LOG = LogFactory.getLog(ConfigRefresher.class);
@@ -82,8 +82,8 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
      * Creates a refresher, which starts when the application is ready.
      *
      * @param imported empty if the application imports nothing
-     * @param instance the ID of its registration
-     * @param healthProblem why it isn't healthy
+     * @param instance supplies the ID of the application's registration
+     * @param healthProblem supplies the reason why the application is unhealthy
      */
     public ConfigRefresher(
             ConfigurableApplicationContext context,
@@ -116,11 +116,11 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
         }
     }
 
-    /** Extends Spring Cloud's refresher for its way to read the environment again. */
+    /** Extends Spring Cloud's refresher to reuse its code for reloading the environment. */
     private final class Refresh extends ConfigDataContextRefresher implements ConfigFollower.Program {
         private final ImportedConfig config;
         private final SpringApplication application;
-        private final Map<String, String> unread = new ConcurrentSkipListMap<>();
+        private final Map<String, String> pendingRestart = new ConcurrentSkipListMap<>();
         private final BindingCheck bindings = new BindingCheck(context);
 
         Refresh(ImportedConfig config, ApplicationReadyEvent start) {
@@ -142,13 +142,13 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
 
         private List<ConfigurationPropertiesBean> beansOf(ConfigChange change) {
             return ConfigurationPropertiesBean.getAll(context).values().stream()
-                    .filter(bean -> change.concerns(bean.getAnnotation().prefix()))
+                    .filter(bean -> change.affects(bean.getAnnotation().prefix()))
                     .toList();
         }
 
         @Override
         public void apply(SortedMap<String, ConfigEntry> files) {
-            // The monitor of a refresh that somebody asks for.
+            // A manually requested refresh synchronizes on the same monitor.
             synchronized (context.getBean(ContextRefresher.class)) {
                 ConfigChange change = check(files);
                 try {
@@ -160,30 +160,31 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
                             (failure instanceof BeanCreationException creation
                                             ? "the bean " + creation.getBeanName()
                                             : "a bean")
-                                    + " has failed with it: " + NestedExceptionUtils.getMostSpecificCause(failure),
+                                    + " failed with the new configuration: "
+                                    + NestedExceptionUtils.getMostSpecificCause(failure),
                             failure);
                 }
-                READ_AT_START.forEach(prefix -> change.noteUnread(prefix, unread));
+                READ_AT_START.forEach(prefix -> change.trackStartupProperties(prefix, pendingRestart));
                 beansOf(change).stream()
                         .filter(bean -> bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT)
-                        .forEach(bean -> change.noteUnread(bean.getAnnotation().prefix(), unread));
+                        .forEach(bean -> change.trackStartupProperties(bean.getAnnotation().prefix(), pendingRestart));
                 LOG.info("Refreshed the configuration from Pharos. Changed: " + change.changed()
-                        + (unread.isEmpty() ? "" : "; " + remark()));
+                        + (pendingRestart.isEmpty() ? "" : "; " + remark()));
             }
         }
 
         private void rollBack() {
-            SortedMap<String, ConfigEntry> former = config.follower().files();
-            refresh(new ConfigChange(context.getEnvironment(), config, former, application), former, step -> {
+            SortedMap<String, ConfigEntry> previous = config.follower().files();
+            refresh(new ConfigChange(context.getEnvironment(), config, previous, application), previous, step -> {
                 try {
                     step.run();
                 } catch (RuntimeException | LinkageError failure) {
                     LOG.error(
-                            "A bean also fails with the former configuration, so the change may not be the cause",
+                            "A bean also fails with the previous configuration, so the change may not be the cause",
                             failure);
                 }
             });
-            // They would make the health DOWN for ever, in all instances at once.
+            // The recorded errors would keep the health DOWN permanently, in all instances at once.
             context.getBeanProvider(ConfigurationPropertiesRebinder.class)
                     .ifAvailable(rebinder -> rebinder.getErrors().clear());
             getScope().getErrors().clear();
@@ -228,20 +229,23 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
                     change.removedBelow(bean.getAnnotation().prefix());
             try {
                 if (!removed.isEmpty()) {
-                    Object fresh = bindings.bindAnew(bean, context.getEnvironment(), BindHandler.DEFAULT);
+                    Object fresh = bindings.bindNewInstance(bean, context.getEnvironment(), BindHandler.DEFAULT);
                     removed.forEach(name -> reset(
                             name,
                             new BeanWrapperImpl(fresh),
                             new BeanWrapperImpl(Objects.requireNonNull(bean.getInstance()))));
                 }
             } catch (RuntimeException unknownDefault) {
-                LOG.warn("The bean " + bean.getName() + " keeps " + removed + " until a restart: " + unknownDefault);
+                LOG.warn("Cannot reset the removed properties " + removed + ", so the bean " + bean.getName()
+                        + " keeps their values until a restart: " + unknownDefault);
             }
         }
 
         @Override
         public String remark() {
-            return unread.isEmpty() ? "" : "only a restart applies " + String.join(", ", unread.keySet());
+            return pendingRestart.isEmpty()
+                    ? ""
+                    : "a restart is required to apply " + String.join(", ", pendingRestart.keySet());
         }
 
         @Override
@@ -257,7 +261,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
 
     /** Spring Cloud Gateway only logs routes that it can't build, and doesn't start with them. */
     private void requireRoutes(ConfigChange change) {
-        if (change.concerns("spring.cloud.gateway") && context.containsBean(ROUTE_LOCATOR)) {
+        if (change.affects("spring.cloud.gateway") && context.containsBean(ROUTE_LOCATOR)) {
             Object locator = context.getBean(ROUTE_LOCATOR);
             Method routes = ClassUtils.getMethod(locator.getClass(), "getRoutes");
             if (ReflectionUtils.invokeMethod(routes, locator) instanceof Flux<?> all) {
@@ -280,7 +284,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
         });
     }
 
-    /** Binding leaves a property alone that is no longer set, so taking back a change wouldn't undo it. */
+    /** Binding ignores a property that is no longer set, so reverting a change would otherwise have no effect. */
     @SuppressWarnings("unchecked") // Both beans have the same class.
     private static void reset(ConfigurationPropertyName name, BeanWrapper fresh, BeanWrapper live) {
         String element = name.getElement(0, ConfigurationPropertyName.Form.UNIFORM);

@@ -54,7 +54,7 @@ public final class ImportedConfig implements AutoCloseable {
     private final Set<ConfigScope> announced = ConcurrentHashMap.newKeySet();
     private final Set<List<ConfigScope>> imports = ConcurrentHashMap.newKeySet();
 
-    /** The files of the last refresh; the follower has them only when that has succeeded. */
+    /** The files of the last refresh; the follower has them only after the refresh has succeeded. */
     private volatile @Nullable SortedMap<String, ConfigEntry> offered;
 
     private volatile Runnable beforeRefresh = () -> {};
@@ -82,13 +82,15 @@ public final class ImportedConfig implements AutoCloseable {
         return sourceNames.keySet();
     }
 
-    /** Notes a required import. Spring Boot resolves all of a list before it loads one, so they are read as one. */
+    /**
+     * Records a required import. Spring Boot resolves a whole list before loading, so its imports are read together.
+     */
     void announce(List<ConfigScope> scopes) {
         announced.addAll(scopes);
     }
 
     /**
-     * Reads scopes for the first time, or lets a refresh that somebody has asked for see the newest keys.
+     * Reads scopes for the first time, or lets a manually requested refresh see the newest keys.
      *
      * @return whether it is the first time
      */
@@ -108,7 +110,7 @@ public final class ImportedConfig implements AutoCloseable {
         return true;
     }
 
-    /** Whether values can be bound shows too late in a start to turn to the last good copy. So the next start does. */
+    /** A binding failure occurs too late to fall back to the last good copy, so the next startup falls back. */
     void onFailedStart(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof BindException binding) {
@@ -119,7 +121,7 @@ public final class ImportedConfig implements AutoCloseable {
         }
     }
 
-    /** Returns what some files have for a property and those below it. */
+    /** Returns the values that the files define for a property and its nested properties. */
     private List<String> valuesOf(ConfigurationPropertyName property, SortedMap<String, ConfigEntry> files) {
         return scopes().stream()
                 .flatMap(scope -> parse(scope, files).stream())
@@ -172,14 +174,15 @@ public final class ImportedConfig implements AutoCloseable {
             }
         }
         for (PropertySource<?> source : current) {
-            // Spring Boot leaves out a document of another profile. If it is active, it replaces this empty twin.
+            // Spring Boot leaves out a document of another profile. If it is active, it replaces this empty
+            // placeholder.
             all.add(source);
             all.add(new MapPropertySource(source.getName(), Map.of()));
         }
         return all;
     }
 
-    /** Returns the sources of a scope. A later one overrides an earlier one; the last has the single keys. */
+    /** Returns the sources of a scope. A later source overrides an earlier one; the last has the single keys. */
     List<PropertySource<?>> parse(ConfigScope scope, SortedMap<String, ConfigEntry> files) {
         List<PropertySource<?>> sources = new ArrayList<>();
         for (String key : scope.files()) {
@@ -218,7 +221,7 @@ public final class ImportedConfig implements AutoCloseable {
                             .load(name, new ByteArrayResource(inAscii(ConfigFormat.text(key, content)), name));
             };
         } catch (IOException | RuntimeException malformed) {
-            // This explains it like "pharos config push", and without quoting a line that may have a secret.
+            // This reports the error like "pharos config push", without quoting a line that may contain a secret.
             format.parse(key, content);
             throw new InvalidConfigException(key, String.valueOf(malformed.getMessage()), malformed);
         }

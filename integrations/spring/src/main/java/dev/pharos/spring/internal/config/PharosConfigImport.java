@@ -44,7 +44,7 @@ import org.springframework.util.StringUtils;
 final class PharosConfigImport extends ConfigDataResource {
     static final String SCHEME = "pharos:";
 
-    /** A later one overrides an earlier one. */
+    /** A later scope overrides an earlier one. */
     private final List<ConfigScope> scopes;
 
     private final boolean optional;
@@ -100,17 +100,17 @@ final class PharosConfigImport extends ConfigDataResource {
             String application = StringUtils.hasText(properties.name())
                     ? properties.name()
                     : binder.bind("spring.application.name", String.class).orElseGet(properties::defaultContext);
-            ConfigKeys folder = new ConfigKeys(copyPrefix(properties.home(), connection.site()) + properties.prefix());
+            ConfigKeys layout = new ConfigKeys(copyPrefix(properties.home(), connection.site()) + properties.prefix());
             bootstrap.registerIfAbsent(ImportedConfig.class, registry -> {
                 Client client = clientFactory(registry).create(connection, ClientMetrics.NONE);
-                Optional<Path> copy = copyFile(start, connection, application, List.of(folder, profiles.getAccepted()));
+                Optional<Path> copy = copyFile(start, connection, application, List.of(layout, profiles.getAccepted()));
                 ImportedConfig config =
                         new ImportedConfig(client, new ConfigFollower(client, copy), properties, application);
                 clientFactory(registry).onFailedStart(config::onFailedStart);
                 return config;
             });
             List<ConfigScope> scopes = ConfigScope.all(
-                    folder,
+                    layout,
                     names(location, properties, application),
                     profiles.getAccepted(),
                     properties.profileSeparator());
@@ -139,7 +139,7 @@ final class PharosConfigImport extends ConfigDataResource {
                 throw new PharosStartupException(
                         "pharos.config.home is " + home + ", and pharos.site is "
                                 + (site == null ? "not set." : site + "."),
-                        "Set both to names of sites, such as eu-1. pharos.site is where this application runs.",
+                        "Set both properties to site names, such as eu-1. pharos.site is this application's site.",
                         null);
             }
             return new SiteKeys(home).copyPrefix();
@@ -154,8 +154,8 @@ final class PharosConfigImport extends ConfigDataResource {
             String name = location.getNonPrefixedValue(SCHEME);
             if (name.contains(":") || name.startsWith("/")) {
                 throw new PharosStartupException(
-                        "spring.config.import=" + location + " contains an address or a path.",
-                        "Write pharos: or pharos:NAME. Set the address in pharos.endpoints, and the folder in"
+                        "spring.config.import=" + location + " must not contain an address or a path.",
+                        "Use pharos: or pharos:NAME. Set the address in pharos.endpoints, and the key prefix in"
                                 + " pharos.config.prefix.",
                         null);
             }
@@ -207,7 +207,7 @@ final class PharosConfigImport extends ConfigDataResource {
             } catch (InvalidConfigException malformed) {
                 throw new PharosStartupException(
                         "The configuration in Pharos is malformed. " + malformed.getMessage(),
-                        "Correct the value of the key, or go back with \"pharos config rollback\".",
+                        "Correct the value of the key, or revert the change with \"pharos config rollback\".",
                         malformed);
             } catch (CallFailedException failure) {
                 String cause = failure.endpointFailures().isEmpty()
@@ -218,11 +218,11 @@ final class PharosConfigImport extends ConfigDataResource {
                     throw new PharosStartupException(
                             problem,
                             failure.isTransient()
-                                    ? "There is no copy from an earlier start. Start the server, or correct"
-                                            + " pharos.endpoints. On a slow"
-                                            + " machine, raise pharos.config.timeout. In a test, use"
-                                            + " @PharosTest or set pharos.enabled=false."
-                                    : "Check pharos.auth.*, and that the user may read all keys with these prefixes.",
+                                    ? "No cached copy from an earlier start is available. Start the server, or"
+                                            + " correct pharos.endpoints. On a slow machine, raise"
+                                            + " pharos.config.timeout. In a test, use @PharosTest or set"
+                                            + " pharos.enabled=false."
+                                    : "Check pharos.auth.*, and ensure that the user can read these prefixes.",
                             failure);
                 }
                 log.warn(problem + ". The import is optional, so the application starts WITHOUT this configuration.");

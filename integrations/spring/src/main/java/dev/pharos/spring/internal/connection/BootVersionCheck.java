@@ -5,7 +5,7 @@ import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEven
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
 
-/** Stops the start on a Spring Boot that this artifact doesn't fit, before a missing class does so obscurely. */
+/** Fails startup on an unsupported version of Spring Boot, before a missing class causes an obscure error. */
 final class BootVersionCheck implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
     /** The build of the other artifact replaces this value. */
     private static final String SUPPORTED_BOOT = "4.";
@@ -15,7 +15,7 @@ final class BootVersionCheck implements ApplicationListener<ApplicationEnvironme
         String version = SpringBootVersion.getVersion();
         if (version != null && !version.startsWith(SUPPORTED_BOOT)) {
             throw new PharosStartupException(
-                    "This starter of Pharos needs Spring Boot " + SUPPORTED_BOOT + "x, but the application has "
+                    "This Pharos starter requires Spring Boot " + SUPPORTED_BOOT + "x, but the application uses "
                             + version + ".",
                     "Use dev.pharos:spring-boot-starter-pharos with Spring Boot 4, and"
                             + " dev.pharos:spring-boot3-starter-pharos"

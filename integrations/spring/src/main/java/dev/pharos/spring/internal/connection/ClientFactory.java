@@ -48,7 +48,7 @@ public final class ClientFactory implements AutoCloseable {
             return client;
         } catch (IllegalArgumentException invalid) {
             throw new PharosStartupException(
-                    "The connection to Pharos is not set up correctly: " + invalid.getMessage(),
+                    "The Pharos connection settings are invalid: " + invalid.getMessage(),
                     "Correct pharos.endpoints, pharos.tls.* or pharos.auth.*.",
                     invalid);
         }
@@ -68,7 +68,7 @@ public final class ClientFactory implements AutoCloseable {
         return server;
     }
 
-    /** Sets what learns that the start of the application has failed. */
+    /** Sets the listener that is called if the application fails to start. */
     public void onFailedStart(Consumer<Throwable> listener) {
         failureListener = listener;
     }
@@ -77,7 +77,7 @@ public final class ClientFactory implements AutoCloseable {
     public synchronized void logEmbeddedServer() {
         if (server != null) {
             LogFactory.getLog(ClientFactory.class)
-                    .info("The embedded Pharos server listens at " + server.url() + ", with its console at "
+                    .info("The embedded Pharos server is listening at " + server.url() + ", with its console at "
                             + server.url() + "/ui/");
         }
     }

@@ -16,22 +16,22 @@ record EmbeddedServer(
         LocalCluster cluster, String url, @Nullable Path temporaryDirectory) implements AutoCloseable {
     private static final Log LOG = LogFactory.getLog(EmbeddedServer.class);
 
-    /** Returns when the server serves. */
+    /** Starts the server, and blocks until it is ready. */
     static EmbeddedServer start(PharosProperties.Embedded properties) {
         Path temporary = null;
         try {
-            Path folder;
+            Path directory;
             if (StringUtils.hasText(properties.dataDir())) {
-                folder = Path.of(properties.dataDir());
+                directory = Path.of(properties.dataDir());
             } else {
                 temporary = Files.createTempDirectory("pharos-embedded");
-                folder = temporary;
+                directory = temporary;
             }
             String fixedUrl = "http://127.0.0.1:" + properties.port();
             LocalCluster cluster = properties.port() == 0
-                    ? LocalCluster.start(folder)
+                    ? LocalCluster.start(directory)
                     : LocalCluster.start(
-                            folder, "--listen-client-urls=" + fixedUrl, "--advertise-client-urls=" + fixedUrl);
+                            directory, "--listen-client-urls=" + fixedUrl, "--advertise-client-urls=" + fixedUrl);
             String url = properties.port() == 0 ? cluster.clientUrl() : fixedUrl;
             return new EmbeddedServer(cluster, url, temporary);
         } catch (IOException | InterruptedException | RuntimeException failure) {
@@ -40,9 +40,9 @@ record EmbeddedServer(
                 Thread.currentThread().interrupt();
             }
             throw new PharosStartupException(
-                    "The embedded Pharos server did not start: " + failure.getMessage(),
-                    "If a server already runs, set pharos.embedded.enabled=false to use that one. Otherwise, choose"
-                            + " another pharos.embedded.port or pharos.embedded.data-dir.",
+                    "The embedded Pharos server failed to start: " + failure.getMessage(),
+                    "If a server is already running, set pharos.embedded.enabled=false to use it. Otherwise, choose"
+                            + " a different pharos.embedded.port or pharos.embedded.data-dir.",
                     failure);
         }
     }
@@ -56,11 +56,11 @@ record EmbeddedServer(
         }
     }
 
-    private static void delete(@Nullable Path folder) {
+    private static void delete(@Nullable Path directory) {
         try {
-            FileSystemUtils.deleteRecursively(folder);
+            FileSystemUtils.deleteRecursively(directory);
         } catch (IOException failure) {
-            LOG.warn(LogMessage.format("Cannot delete %s: %s", folder, failure));
+            LOG.warn(LogMessage.format("Cannot delete %s: %s", directory, failure));
         }
     }
 }

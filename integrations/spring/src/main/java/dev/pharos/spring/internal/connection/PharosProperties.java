@@ -80,7 +80,8 @@ public record PharosProperties(
             }
             if (password == null) {
                 throw new IllegalArgumentException(
-                        "the user " + username + " has neither pharos.auth.password nor pharos.auth.password-file");
+                        "the user " + username + " has no password; set pharos.auth.password"
+                                + " or pharos.auth.password-file");
             }
             return Optional.of(new Credentials.UserPassword(username, password));
         }

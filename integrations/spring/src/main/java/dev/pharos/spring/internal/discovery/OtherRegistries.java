@@ -22,14 +22,14 @@ import org.springframework.util.function.SingletonSupplier;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The registries that an application uses beside Pharos during a migration, such as Eureka. Spring Cloud would only ask
- * the first that knows a service, so the first instance to move would get all calls. Thread-safe.
+ * The registries that an application uses in addition to Pharos during a migration, such as Eureka. Spring Cloud would
+ * only query the first registry that has a service, so the first migrated instance would get all calls. Thread-safe.
  */
 public final class OtherRegistries {
     private static final Log LOG = LogFactory.getLog(OtherRegistries.class);
     private static final String MARK = "pharos";
 
-    /** With these, an application says in the other registries that it is in Pharos, too. */
+    /** The properties that mark an application in the other registries as also registered in Pharos. */
     public static final Map<String, Object> MARKING_PROPERTIES = Map.of(
             "eureka.instance.metadata-map." + MARK, "true", "spring.cloud.consul.discovery.metadata." + MARK, "true");
 
@@ -39,11 +39,11 @@ public final class OtherRegistries {
     private static final long FIRST_WAIT_MILLIS = 5000;
     private static final long LATER_WAIT_MILLIS = 200;
 
-    /** A request, and what callers get: its answer, or the former one if it is slow. */
+    /** A request, and the result for callers: its response, or the previous response if the request is slow. */
     private record Lookup(
             long startNanos,
             CompletableFuture<List<ServiceInstance>> request,
-            CompletableFuture<List<ServiceInstance>> answer) {}
+            CompletableFuture<List<ServiceInstance>> result) {}
 
     private final Supplier<List<DiscoveryClient>> clients;
     private final Map<String, Lookup> lookups = new ConcurrentHashMap<>();
@@ -61,16 +61,16 @@ public final class OtherRegistries {
         return clients.get().isEmpty();
     }
 
-    /** Never fails: a registry that does so keeps its last answer. */
+    /** Never fails. If a registry fails, the previous response is returned. */
     CompletableFuture<List<ServiceInstance>> instances(String service) {
-        return lookups.compute(service, this::refresh).answer().copy();
+        return lookups.compute(service, this::refresh).result().copy();
     }
 
     private Lookup refresh(String name, @Nullable Lookup last) {
         if (last != null && (!last.request.isDone() || System.nanoTime() - last.startNanos < MAX_AGE_NANOS)) {
             return last;
         }
-        List<ServiceInstance> former = last == null ? List.of() : last.request.join();
+        List<ServiceInstance> previous = last == null ? List.of() : last.request.join();
         CompletableFuture<List<ServiceInstance>> request = CompletableFuture.supplyAsync(
                         () -> clients.get().stream()
                                 .flatMap(client -> client.getInstances(name).stream())
@@ -78,18 +78,18 @@ public final class OtherRegistries {
                         Schedulers.boundedElastic()::schedule)
                 .exceptionally(failure -> {
                     LOG.warn("Cannot look up " + name + " in the other registry: " + failure);
-                    return former;
+                    return previous;
                 });
         long waitMillis = last == null ? FIRST_WAIT_MILLIS : LATER_WAIT_MILLIS;
         return new Lookup(
                 System.nanoTime(),
                 request,
-                request.copy().completeOnTimeout(former, waitMillis, TimeUnit.MILLISECONDS));
+                request.copy().completeOnTimeout(previous, waitMillis, TimeUnit.MILLISECONDS));
     }
 
     /**
-     * Returns each instance once. For one that is in both registries, Pharos decides: the other still lists it for a
-     * minute after it has drained. Only if nothing else is left are such entries used.
+     * Returns each instance once. If an instance is in both registries, Pharos takes precedence, because the other
+     * registry lists a drained instance for another minute. Such entries are used only if no other instance is left.
      */
     static List<ServiceInstance> merge(
             List<ServiceInstance> own, ServiceSnapshot known, List<ServiceInstance> foreign) {

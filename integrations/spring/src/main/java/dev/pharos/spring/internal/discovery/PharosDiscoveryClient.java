@@ -21,9 +21,9 @@ import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Spring Cloud's discovery client. The first lookup of a service starts a watch and waits for the registry. Later ones
- * read from memory, also during an outage. It returns only instances that take calls, with those that only {@link
- * OtherRegistries} have. Thread-safe.
+ * Spring Cloud's discovery client. The first lookup of a service starts a watch and waits for the registry. Later
+ * lookups read from memory, even during an outage. A lookup returns the instances that accept calls, plus the instances
+ * that only {@link OtherRegistries} have. Thread-safe.
  */
 public final class PharosDiscoveryClient
         implements org.springframework.cloud.client.discovery.DiscoveryClient, AutoCloseable {
@@ -59,7 +59,7 @@ public final class PharosDiscoveryClient
         return properties.order();
     }
 
-    /** Throws a {@link DiscoveryException} if the registry has never answered, and no instance is cached. */
+    /** Throws a {@link DiscoveryException} if the registry has never responded, and no instance is cached. */
     @Override
     public List<ServiceInstance> getInstances(String service) {
         return Futures.await(instances(service));
@@ -70,7 +70,7 @@ public final class PharosDiscoveryClient
         if (others.isEmpty()) {
             return ownInstances(view);
         }
-        // While Pharos has never answered, only the first calls wait for it.
+        // Until Pharos has responded, only the first calls wait for it.
         CompletableFuture<?> first =
                 firstLookups.computeIfAbsent(service, name -> ownInstances(view).handle((found, failure) -> true));
         return first.thenCompose(done -> others.instances(service))
@@ -81,7 +81,7 @@ public final class PharosDiscoveryClient
     }
 
     private CompletableFuture<List<ServiceInstance>> ownInstances(ServiceView view) {
-        // Read first, so that an empty list is not from before the registry answered.
+        // Read first, so that an empty list is not from before the registry responded.
         boolean isReady = view.isReady();
         List<ServiceInstance> known = available(view);
         if (isReady || !known.isEmpty()) {
@@ -96,7 +96,7 @@ public final class PharosDiscoveryClient
 
     private ServiceView watch(String service) {
         ServiceView view = discovery.service(service);
-        // This watch may lag behind that of all services, and a gateway builds no route without an instance.
+        // This watch may lag behind the watch of all services, and a gateway builds no route without an instance.
         Subscription unused = view.addListener((before, after) -> publishHeartbeat());
         return view;
     }
@@ -114,7 +114,7 @@ public final class PharosDiscoveryClient
     }
 
     /**
-     * Returns the known names, which are none while the registry has never answered. From the first call on, each
+     * Returns the known names, or an empty list until the registry has responded. From the first call on, each
      * change of any service publishes a {@link HeartbeatEvent}, so that gateways update their routes.
      */
     @Override
@@ -158,8 +158,8 @@ public final class PharosDiscoveryClient
      * How the application finds services.
      *
      * @param enabled Whether to register this application and to discover other services.
-     * @param order Order among the application's discovery clients. Of the clients that know a service, the client with
-     *     the lowest order is used.
+     * @param order Order among the application's discovery clients. If several clients have instances of a service,
+     *     the client with the lowest order is used.
      * @param timeout How long the first lookup of a service, and the registration at startup, wait for the registry.
      * @param cacheDir Directory that caches the known instances, so that the application can start during an outage.
      * @param loadBalancer Whether Pharos chooses among the instances, instead of Spring Cloud's round robin.

@@ -42,7 +42,7 @@ public final class PharosAutoRegistration implements AutoServiceRegistration, Sm
     private boolean isRunning;
     private boolean isReady;
 
-    /** Creates the registration, for which the start waits at most for the timeout. */
+    /** Creates the registration, for which startup waits up to the timeout. */
     public PharosAutoRegistration(
             ApplicationContext context,
             PharosServiceRegistry registry,
@@ -123,7 +123,7 @@ public final class PharosAutoRegistration implements AutoServiceRegistration, Sm
                         failure);
             }
             LOG.warn(LogMessage.format(
-                    "Not registered in Pharos yet, and trying again in the background: %s", failure.getMessage()));
+                    "Not registered in Pharos yet; retrying in the background: %s", failure.getMessage()));
             whenDone(registration.registered(), (revision, closed) -> {
                 if (closed == null) {
                     LOG.info(LogMessage.format("Registered %s in Pharos", instance));
@@ -147,8 +147,8 @@ public final class PharosAutoRegistration implements AutoServiceRegistration, Sm
         }
         registry.find(instance).ifPresentOrElse(this::deregisterAll, registry::close);
         try {
-            // A consumer confirms that it no longer chooses this instance. Nobody can confirm that the calls for which
-            // it has already chosen it have arrived.
+            // A consumer confirms that it no longer chooses this instance. There is no confirmation that the calls
+            // already routed to this instance have arrived.
             Thread.sleep(properties.gracePeriod().toMillis());
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
@@ -156,9 +156,9 @@ public final class PharosAutoRegistration implements AutoServiceRegistration, Sm
     }
 
     private void deregisterAll(Registration registration) {
-        // The discovery client reports this, too, but to the JDK's logging, which ends when the JVM begins to exit.
+        // The discovery client reports this, too, but to the JDK's logging, which stops when the JVM begins to exit.
         if (registration.state() != RegistrationState.REGISTERED) {
-            LOG.warn("Consumers may not learn that " + instance + " stops: " + registration.problem());
+            LOG.warn("Consumers may not be notified that " + instance + " is stopping: " + registration.problem());
         }
         hooks().forEach(hook -> hook.postProcessBeforeStopRegister(instance));
         registry.close();

@@ -28,7 +28,7 @@ public final class PharosRegistration implements org.springframework.cloud.clien
      */
     public static PharosRegistration of(RegistrationRequest request) {
         if (request.host().isEmpty() || request.ports().isEmpty()) {
-            throw new IllegalArgumentException("the instance of " + request.service() + " needs a host and a port");
+            throw new IllegalArgumentException("an instance of " + request.service() + " requires a host and a port");
         }
         return new PharosRegistration(() -> request);
     }

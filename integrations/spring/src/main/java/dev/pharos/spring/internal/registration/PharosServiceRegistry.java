@@ -83,7 +83,7 @@ public final class PharosServiceRegistry implements ServiceRegistry<PharosRegist
         }
     }
 
-    /** Takes the name of an {@link InstanceStatus}, {@code OUT_OF_SERVICE} or {@code DOWN}, in any case. */
+    /** Accepts the name of an {@link InstanceStatus}, {@code OUT_OF_SERVICE} or {@code DOWN}, in any case. */
     @Override
     public void setStatus(PharosRegistration instance, String status) {
         Entry entry = entries.get(instance);

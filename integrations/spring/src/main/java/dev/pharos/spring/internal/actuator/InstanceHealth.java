@@ -12,34 +12,36 @@ import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.util.ClassUtils;
 
-/** Who this instance is and whether it works, for its reports about the configuration. Thread-safe. */
-public record OwnHealth(BeanFactory beans) {
+/** The identity and health of this instance, for its configuration reports. Thread-safe. */
+public record InstanceHealth(BeanFactory beans) {
     private static final boolean HAS_ACTUATOR = ClassUtils.isPresent(
-                    "org.springframework.boot.health.actuate.endpoint.HealthEndpoint", OwnHealth.class.getClassLoader())
+                    "org.springframework.boot.health.actuate.endpoint.HealthEndpoint",
+                    InstanceHealth.class.getClassLoader())
             && ClassUtils.isPresent(
-                    "org.springframework.boot.actuate.endpoint.annotation.Endpoint", OwnHealth.class.getClassLoader());
+                    "org.springframework.boot.actuate.endpoint.annotation.Endpoint",
+                    InstanceHealth.class.getClassLoader());
 
     private Stream<Registration> registered() {
         return beans.getBeanProvider(PharosServiceRegistry.class).stream()
                 .flatMap(registry -> registry.registrations().stream());
     }
 
-    /** Returns the ID under which it is registered. */
+    /** Returns the ID under which the instance is registered. */
     public Optional<String> instance() {
         return registered().map(registration -> registration.instance().id()).findFirst();
     }
 
-    /** Returns why it doesn't work, by its availability, its own check in the registry, and Actuator. */
+    /** Returns why the instance is unhealthy, based on its availability, its registered health check, and Actuator. */
     public Optional<String> healthProblem() {
         ApplicationAvailability availability =
                 beans.getBeanProvider(ApplicationAvailability.class).getIfUnique();
         if (availability != null
                 && (availability.getLivenessState() == LivenessState.BROKEN
                         || availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC)) {
-            return Optional.of("it is not live, or refuses traffic");
+            return Optional.of("its liveness state is BROKEN or its readiness state is REFUSING_TRAFFIC");
         }
         if (registered().anyMatch(Registration::isFailing)) {
-            return Optional.of("its health check fails");
+            return Optional.of("its health check is failing");
         }
         return HAS_ACTUATOR ? Actuator.healthProblem(beans) : Optional.empty();
     }
@@ -50,7 +52,7 @@ public record OwnHealth(BeanFactory beans) {
             return beans.getBeanProvider(HealthEndpoint.class).stream()
                     .map(endpoint -> endpoint.health().getStatus())
                     .filter(status -> status.equals(Status.DOWN) || status.equals(Status.OUT_OF_SERVICE))
-                    .map(status -> "its health is " + status)
+                    .map(status -> "its Actuator health status is " + status)
                     .findFirst();
         }
     }
