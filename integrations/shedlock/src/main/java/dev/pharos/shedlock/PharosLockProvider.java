@@ -126,7 +126,7 @@ public final class PharosLockProvider implements ExtensibleLockProvider {
                 return !Instant.parse(value.split(" ", 2)[0]).isAfter(ClockProvider.now());
             } catch (DateTimeParseException foreign) {
                 throw new LockException(
-                        "the value of " + key + " is not a lock; delete the key, or give the provider another prefix",
+                        "the value of " + key + " is not a lock; delete the key, or configure a different prefix",
                         foreign);
             }
         }
