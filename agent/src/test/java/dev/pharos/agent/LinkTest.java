@@ -131,9 +131,9 @@ final class LinkTest {
                 Delete.prefix("sites"),
                 Txn.of(Put.of("sites/a/y", "")))) {
             assertThatThrownBy(() -> b.client.kv().commit(Txn.of(write)))
-                    .hasMessageContaining("their home, the site a");
+                    .hasMessageContaining("change the originals in site a");
         }
-        assertThatThrownBy(() -> b.put("sites/a/config/x", "")).hasMessageContaining("their home, the site a");
+        assertThatThrownBy(() -> b.put("sites/a/config/x", "")).hasMessageContaining("change the originals in site a");
         b.put("sites/other/x", "");
     }
 

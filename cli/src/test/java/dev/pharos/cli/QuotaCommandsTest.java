@@ -257,7 +257,7 @@ final class QuotaCommandsTest {
         var lock = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("sly/lock"));
 
         assertThatThrownBy(() -> sly.kv().put("pharos.quotas/user/sly", "{}"))
-                .hasMessageContaining("only the role root");
+                .hasMessageContaining("the role root is required");
         assertThatThrownBy(() -> sly.kv().delete(Delete.prefix("pharos.quotas/")))
                 .hasMessageContaining("denied");
         assertThatThrownBy(() -> sly.rpc().locks().unlock(unlock.build(), HOUR).join())

@@ -96,7 +96,7 @@ final class DataFormatTest {
         Map<Path, FileTime> before = times();
         assertThatThrownBy(() -> LocalCluster.start(folder))
                 .hasMessageContaining("has the data format " + (DataDir.FORMAT + 1))
-                .hasMessageContaining("Start the newer build again");
+                .hasMessageContaining("Start the newer version again");
         assertThat(times()).isEqualTo(before);
     }
 

@@ -129,7 +129,7 @@ class PreflightCheckTest {
         Files.createDirectory(folder.resolve("base"));
         assertThatThrownBy(() -> await(options(folder, 0)))
                 .isInstanceOf(UnusableDataDirException.class)
-                .hasMessageContaining(folder + " belongs to something else, for it has PG_VERSION, base: choose");
+                .hasMessageContaining(folder + " is not a Pharos data directory and contains other files (PG_VERSION, base); set");
         assertThat(folder.resolve("member")).doesNotExist();
     }
 

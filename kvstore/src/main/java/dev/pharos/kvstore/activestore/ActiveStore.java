@@ -305,7 +305,7 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
             } catch (UncheckedIOException rejected) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "deleting the replaced store in " + backend.folder() + " failed; the next start deletes it",
+                        "cannot delete the replaced store in " + backend.folder() + "; it will be deleted at the next start",
                         rejected);
             } catch (InterruptedException interruption) {
                 Thread.currentThread().interrupt();

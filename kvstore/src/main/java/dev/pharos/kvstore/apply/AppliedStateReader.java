@@ -131,7 +131,7 @@ public final class AppliedStateReader {
         try {
             return parser.parseFrom(row);
         } catch (InvalidProtocolBufferException damaged) {
-            throw new BackendException("the store is damaged: a row of " + family + " can't be parsed", damaged);
+            throw new BackendException("the store is damaged: a row of " + family + " cannot be parsed", damaged);
         }
     }
 

@@ -132,7 +132,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
                     applyV3(parse(entry), entry, results);
                 }
             } catch (IOException malformed) {
-                throw new IllegalStateException("entry " + entry.id() + " is not a command", malformed);
+                throw new IllegalStateException("log entry " + entry.id() + " is not a valid command", malformed);
             }
         }
         applied = new AppliedState(entry.id(), applied.membership());
@@ -148,7 +148,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
                     || EnumSet.of(CommandKind.CLUSTER_MEMBER_ATTR_SET, CommandKind.CLUSTER_VERSION_SET)
                             .contains(CommandKind.of(parse(entry)));
         } catch (IOException malformed) {
-            throw new IllegalArgumentException("entry " + entry.id() + " is not a command", malformed);
+            throw new IllegalArgumentException("log entry " + entry.id() + " is not a valid command", malformed);
         }
     }
 

@@ -27,7 +27,7 @@ public final class RangeResponseMapper {
             in.enableAliasing(true);
             return KeyValue.parseFrom(in);
         } catch (IOException ownEncoding) {
-            throw new IllegalStateException("the store is damaged: a key-value pair can't be parsed", ownEncoding);
+            throw new IllegalStateException("the store is damaged: a key-value pair cannot be parsed", ownEncoding);
         }
     }
 }

@@ -8,7 +8,7 @@ import dev.pharos.raft.statemachine.StateMachine.AppliedState;
 public interface SnapshotInstaller {
     /** For a member that never receives snapshots. If its store is behind the log, the store must be damaged. */
     SnapshotInstaller NONE = (snapshot, present) -> {
-        throw new IllegalStateException("the store ends at " + present.applied() + ", but the log starts at "
+        throw new IllegalStateException("the store ends at " + present.applied() + ", but the Raft log starts at "
                 + snapshot.at() + ": the store was damaged or replaced; restore the member from a backup");
     };
 

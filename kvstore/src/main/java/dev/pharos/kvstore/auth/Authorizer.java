@@ -82,7 +82,7 @@ public final class Authorizer implements Rpc.Footprint {
             requireUser();
             throw state.findUser(user()).isEmpty()
                     ? new RequestRejectedException(EtcdError.USER_NOT_FOUND)
-                    : denied(permissions().describeUser() + " may not make this call; it needs the role \"root\"");
+                    : denied(permissions().describeUser() + " lacks the role \"root\", which this request requires");
         }
     }
 
@@ -175,6 +175,6 @@ public final class Authorizer implements Rpc.Footprint {
     private RequestRejectedException denied(String explanation) {
         return new RequestRejectedException(
                 EtcdError.PERMISSION_DENIED,
-                state.findUser(user()).isPresent() ? explanation : permissions().describeUser() + " doesn't exist");
+                state.findUser(user()).isPresent() ? explanation : permissions().describeUser() + " does not exist");
     }
 }

@@ -76,7 +76,7 @@ public final class UserPermissions {
      */
     public String explain(Access access, String keys) {
         String grants = roles.isEmpty()
-                ? "it has no role"
+                ? "the user has no roles"
                 : roles.stream().map(UserPermissions::describe).collect(Collectors.joining("; "));
         return describeUser() + " may not " + access.verb() + " " + shorten(keys, 2 * MAX_NAME_CHARS) + "; "
                 + shorten(grants, MAX_GRANTS_CHARS);

@@ -79,7 +79,7 @@ public final class Backend implements RowReader, AutoCloseable {
         try {
             RocksDB.loadLibrary();
         } catch (UnsatisfiedLinkError | RuntimeException missing) {
-            throw new BackendException("RocksDB's native library can't be loaded: " + missing.getMessage(), missing);
+            throw new BackendException("cannot load the native RocksDB library: " + missing.getMessage(), missing);
         }
     }
 
@@ -191,7 +191,7 @@ public final class Backend implements RowReader, AutoCloseable {
         }
         compactionOptions.setCanceled(true);
         if (!database.counter().awaitEmpty(CLOSE_TIMEOUT)) {
-            LOG.log(System.Logger.Level.WARNING, "the store in {0} is still being read and stays open", folder);
+            LOG.log(System.Logger.Level.WARNING, "cannot close the store in {0}: reads are still running", folder);
             return;
         }
         database.close();

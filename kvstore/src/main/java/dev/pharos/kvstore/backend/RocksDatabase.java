@@ -72,7 +72,7 @@ final class RocksDatabase {
             return opened;
         } catch (RocksDBException | BackendException damage) {
             opened.close();
-            throw new BackendException("the store in " + folder + " can't be used: " + damage.getMessage(), damage);
+            throw new BackendException("cannot verify the store in " + folder + ": " + damage.getMessage(), damage);
         }
     }
 
@@ -96,7 +96,7 @@ final class RocksDatabase {
             return new RocksDatabase(
                     opener.open(rocksOptions.database(), folder.toString(), descriptors, handles), handles);
         } catch (RocksDBException failed) {
-            throw new BackendException("the store in " + folder + " can't be opened: " + failed.getMessage(), failed);
+            throw new BackendException("cannot open the store in " + folder + ": " + failed.getMessage(), failed);
         }
     }
 
@@ -111,7 +111,7 @@ final class RocksDatabase {
     ColumnFamilyHandle handle(ColumnFamily family) {
         ColumnFamilyHandle handle = byFamily.get(family);
         if (handle == null) {
-            throw new IllegalStateException("no family " + family);
+            throw new IllegalStateException("unknown column family " + family);
         }
         return handle;
     }
@@ -139,7 +139,7 @@ final class RocksDatabase {
                 return;
             }
         } catch (IOException failed) {
-            throw new BackendException("the directory " + folder + " can't be used: " + failed.getMessage(), failed);
+            throw new BackendException("cannot use the directory " + folder + ": " + failed.getMessage(), failed);
         }
         try (Options options = new Options()) {
             for (byte[] name : RocksDB.listColumnFamilies(options, folder.toString())) {
@@ -147,11 +147,11 @@ final class RocksDatabase {
                 if (!text.equals(new String(DEFAULT_FAMILY, UTF_8))
                         && ColumnFamily.named(text).isEmpty()) {
                     throw new BackendException("the store in " + folder + " has the unknown column family \"" + text
-                            + "\": it was written by another program or by a later version of Pharos");
+                            + "\": it was written by another application or by a later version of Pharos");
                 }
             }
         } catch (RocksDBException failed) {
-            throw new BackendException("the store in " + folder + " can't be read: " + failed.getMessage(), failed);
+            throw new BackendException("cannot read the store in " + folder + ": " + failed.getMessage(), failed);
         }
     }
 
@@ -161,7 +161,7 @@ final class RocksDatabase {
             for (Path file : files) {
                 String name = String.valueOf(file.getFileName());
                 if (!name.matches("LOCK|LOG.*|IDENTITY|MANIFEST-\\d+|OPTIONS-\\d+.*|\\d+\\.(log|dbtmp)")) {
-                    throw new BackendException("the directory " + folder + " is not a store: it contains " + name);
+                    throw new BackendException("the directory " + folder + " is not a store: it contains the unexpected file " + name);
                 }
             }
         }
@@ -179,10 +179,10 @@ final class RocksDatabase {
             String format = new String(found, UTF_8);
             if (!format.equals(FORMAT_NAME + FORMAT)) {
                 throw new BackendException("the store in " + folder + " has the format \"" + format
-                        + "\", but this version only reads \"" + FORMAT_NAME + FORMAT + "\"");
+                        + "\", but this version of Pharos supports only \"" + FORMAT_NAME + FORMAT + "\"");
             }
         } catch (RocksDBException failed) {
-            throw new BackendException("the store in " + folder + " can't be read: " + failed.getMessage(), failed);
+            throw new BackendException("cannot read the store in " + folder + ": " + failed.getMessage(), failed);
         }
     }
 
@@ -195,7 +195,7 @@ final class RocksDatabase {
             try (RocksIterator rows = rocks.newIterator(handle)) {
                 rows.seekToFirst();
                 if (rows.isValid()) {
-                    throw new BackendException("the store in " + folder + " is damaged: it has rows, but no format");
+                    throw new BackendException("the store in " + folder + " is damaged: it contains data but no format version");
                 }
             }
         }

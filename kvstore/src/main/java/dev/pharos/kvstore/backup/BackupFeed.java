@@ -118,14 +118,14 @@ public final class BackupFeed {
 
     private Optional<String> findOtherHistory(BackupPosition from) {
         if (from.getClusterId() != present.getClusterId()) {
-            return Optional.of("the cluster has another ID now");
+            return Optional.of("the cluster ID has changed");
         }
         int checksum = checksum(from.getRevision());
         if (from.getRevision() > present.getRevision()
                 || from.getAppliedIndex() > present.getAppliedIndex()
                 || from.getAccountsVersion() > present.getAccountsVersion()
                 || (checksum != 0 && from.getChecksum() != 0 && checksum != from.getChecksum())) {
-            return Optional.of("the cluster has gone back to an earlier state");
+            return Optional.of("the cluster was rolled back to an earlier state");
         }
         return Optional.empty();
     }
@@ -158,7 +158,7 @@ public final class BackupFeed {
         try {
             return dev.pharos.wire.proto.leasepb.Lease.parseFrom(row).getTTL();
         } catch (InvalidProtocolBufferException damaged) {
-            throw new IllegalStateException("the row of a lease is damaged", damaged);
+            throw new IllegalStateException("a stored lease is damaged and cannot be parsed", damaged);
         }
     }
 

@@ -140,8 +140,8 @@ public final class BoltDatabase implements AutoCloseable {
                     .orElseThrow(() -> new BoltDatabaseException("neither page 0 nor page 1 is a valid meta page"));
             long pages = size / meta.pageSize();
             if (meta.highWater() < PageFormat.FIRST_TREE_PAGE || meta.highWater() > pages) {
-                throw new BoltDatabaseException("page " + (meta.txid() & 1) + " counts "
-                        + Long.toUnsignedString(meta.highWater()) + " pages, the file has " + pages);
+                throw new BoltDatabaseException("meta page " + (meta.txid() & 1) + " declares "
+                        + Long.toUnsignedString(meta.highWater()) + " pages, but the file has " + pages);
             }
             return meta;
         }

@@ -92,7 +92,7 @@ public final class BoltDatabaseWriter {
 
     private static byte[] nameBytes(String name) {
         if (!StandardCharsets.ISO_8859_1.newEncoder().canEncode(name)) {
-            throw new IllegalArgumentException("the bucket name " + name + " isn't Latin-1");
+            throw new IllegalArgumentException("the bucket name " + name + " cannot be encoded in Latin-1");
         }
         return name.getBytes(StandardCharsets.ISO_8859_1);
     }
@@ -519,7 +519,7 @@ public final class BoltDatabaseWriter {
             }
             byte[] next = cursor.key();
             if (next.length == 0 || next.length > PageFormat.MAX_KEY_BYTES) {
-                throw invalid("a key of " + next.length + " bytes");
+                throw invalid("a key of " + next.length + " bytes is empty or too long");
             }
             if (key != null && Arrays.compareUnsigned(key, next) >= 0) {
                 throw invalid("key " + hex(next) + " is not greater than the previous key " + hex(key));
@@ -530,7 +530,7 @@ public final class BoltDatabaseWriter {
 
         byte[] key() {
             if (key == null) {
-                throw new IllegalStateException("before the first row");
+                throw new IllegalStateException("the cursor is before the first row");
             }
             return key;
         }
@@ -577,7 +577,7 @@ public final class BoltDatabaseWriter {
 
         private int checkValueSize(int valueBytes) {
             if (valueBytes > PageFormat.MAX_VALUE_BYTES) {
-                throw invalid("a value of " + valueBytes + " bytes");
+                throw invalid("a value of " + valueBytes + " bytes exceeds the size limit");
             }
             return valueBytes;
         }

@@ -49,7 +49,7 @@ final class BufferedFileReader {
     byte[] read(long at, int count) {
         if (at < 0 || count > size - at) {
             throw new BoltDatabaseException(
-                    "the file is truncated: it ends at " + size + ", but " + count + " bytes at " + at + " are needed");
+                    "the file is truncated: cannot read " + count + " bytes at offset " + at + " of " + size);
         }
         if (count > current.bytes.length / 2) {
             byte[] bytes = new byte[count];

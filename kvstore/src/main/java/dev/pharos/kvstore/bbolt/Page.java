@@ -38,7 +38,7 @@ final class Page {
             throw new BoltDatabaseException(where + " contains the id of page " + Long.toUnsignedString(header.id()));
         }
         if (header.pages() > meta.highWater() - id) {
-            throw new BoltDatabaseException(where + " has " + header.pages() + " pages, more than the file");
+            throw new BoltDatabaseException(where + " spans " + header.pages() + " pages, which exceeds the file size");
         }
         return checked(file, where, start, header, header.pages() * meta.pageSize());
     }
@@ -47,7 +47,7 @@ final class Page {
     static Page inline(BufferedFileReader file, String where, long start, int bytes) {
         PageHeader header = PageHeader.read(file, start);
         if (header.kind() != PageFormat.LEAF) {
-            throw new BoltDatabaseException(where + " should be a leaf, but has the kind " + header.kind());
+            throw new BoltDatabaseException(where + " should be a leaf, but has page type " + header.kind());
         }
         return checked(file, where, start, header, bytes);
     }
@@ -55,7 +55,7 @@ final class Page {
     private static Page checked(BufferedFileReader file, String where, long start, PageHeader header, long bytes) {
         if (header.kind() != PageFormat.LEAF && header.kind() != PageFormat.BRANCH) {
             throw new BoltDatabaseException(
-                    where + " is neither a leaf nor a branch, but has the kind " + header.kind());
+                    where + " is neither a leaf nor a branch, but has page type " + header.kind());
         }
         long data = PageFormat.HEADER_BYTES + (long) header.count() * PageFormat.ELEMENT_BYTES;
         if (header.count() > PageFormat.MAX_COUNT || data > bytes) {

@@ -126,7 +126,7 @@ final class TreeCursor implements BucketCursor {
     @Override
     public byte[] key() {
         if (key == null) {
-            throw new IllegalStateException("before the first row");
+            throw new IllegalStateException("the cursor is before the first row");
         }
         return key;
     }
@@ -171,11 +171,11 @@ final class TreeCursor implements BucketCursor {
         KeyBounds ofChild(Page branch, int index) {
             byte[] from = branch.key(index);
             if (isAbove(from)) {
-                throw branch.damaged("key " + index + " is less than the key in the branch above");
+                throw branch.damaged("key " + index + " is less than the key in the parent page");
             }
             byte[] to = index + 1 < branch.count() ? branch.key(index + 1) : high;
             if (to != null && Arrays.compareUnsigned(from, to) >= 0) {
-                throw branch.damaged("key " + index + " is not less than the next one");
+                throw branch.damaged("key " + index + " is not less than the next key");
             }
             return new KeyBounds(from, to);
         }

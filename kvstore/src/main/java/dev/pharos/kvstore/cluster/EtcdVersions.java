@@ -57,13 +57,13 @@ public final class EtcdVersions {
 
     /** Returns why this server can't be a member of a cluster with this version, and what to do. */
     public static Optional<String> findJoinObstacle(String clusterVersion) {
-        String speaks = "the cluster speaks version " + minor(clusterVersion);
+        String problem = "the cluster version is " + minor(clusterVersion);
         if (isTooNew(clusterVersion)) {
-            return Optional.of(speaks + ", and Pharos " + minor(CLUSTER) + " at most; run `etcdctl downgrade enable "
-                    + minor(CLUSTER) + "`, and wait until /version of each etcd shows \"etcdcluster\":\"" + CLUSTER
+            return Optional.of(problem + ", but Pharos supports at most " + minor(CLUSTER) + "; run `etcdctl downgrade enable "
+                    + minor(CLUSTER) + "`, and wait until /version of each etcd member shows \"etcdcluster\":\"" + CLUSTER
                     + "\"");
         }
-        return isBelow(clusterVersion, LOWEST_CLUSTER) ? Optional.of(speaks + "; upgrade it first") : Optional.empty();
+        return isBelow(clusterVersion, LOWEST_CLUSTER) ? Optional.of(problem + ", which is too old for Pharos; upgrade the cluster first") : Optional.empty();
     }
 
     /** Returns the cluster version ({@code X.Y.0}) for a lowest member release, which may be a pre-release. */

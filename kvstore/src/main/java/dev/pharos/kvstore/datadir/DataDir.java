@@ -149,9 +149,9 @@ public final class DataDir {
         if (!names.isEmpty()) {
             String rest =
                     names.size() > MAX_FOREIGN_NAMES ? " and " + (names.size() - MAX_FOREIGN_NAMES) + " more" : "";
-            throw new UnusableDataDirException(root + " belongs to something else, for it has "
+            throw new UnusableDataDirException(root + " is not a Pharos data directory and contains other files ("
                     + names.stream().limit(MAX_FOREIGN_NAMES).collect(Collectors.joining(", ")) + rest
-                    + ": choose an empty or new directory as --data-dir; to use this one anyway, first create "
+                    + "); set --data-dir to an empty or new directory, or, to use this directory anyway, create "
                     + member());
         }
     }
@@ -167,7 +167,7 @@ public final class DataDir {
                     .sorted()
                     .toList();
         } catch (IOException unreadable) {
-            throw new UnusableDataDirException("the directory " + root + " can't be read: " + unreadable, unreadable);
+            throw new UnusableDataDirException("cannot read the directory " + root + ": " + unreadable, unreadable);
         }
     }
 
@@ -247,7 +247,7 @@ public final class DataDir {
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             }
         } catch (IOException failed) {
-            throw new UnusableDataDirException(formatFile() + " can't be written: " + failed.getMessage(), failed);
+            throw new UnusableDataDirException("cannot write " + formatFile() + ": " + failed.getMessage(), failed);
         }
     }
 
@@ -435,7 +435,7 @@ public final class DataDir {
                     LOG.log(
                             System.Logger.Level.WARNING,
                             "the directory {0} has the permissions {1};"
-                                    + " rwx------ is recommended to keep other users out",
+                                    + " rwx------ is recommended to deny access to other users",
                             folder,
                             PosixFilePermissions.toString(found));
                 }
@@ -465,8 +465,8 @@ public final class DataDir {
                             || Thread.currentThread().isInterrupted()) {
                         throw new UnusableDataDirException(
                                 taken.getMessage()
-                                        + ": two members can't share a data directory; stop the other one or choose"
-                                        + " another --data-dir",
+                                        + ": two members cannot share a data directory; stop the"
+ + " other member or choose another --data-dir",
                                 taken);
                     }
                     if (!hasLogged) {
@@ -488,7 +488,7 @@ public final class DataDir {
                 String reason =
                         failed.getCause() instanceof FileSystemException cause ? reason(cause) : failed.getMessage();
                 throw new UnusableDataDirException(
-                        "the directory " + folder + " can't be created: " + reason + "; choose another --data-dir",
+                        "cannot create the directory " + folder + ": " + reason + "; choose another --data-dir",
                         failed);
             }
         }
@@ -496,7 +496,7 @@ public final class DataDir {
         /** The message of such an exception often contains only the file name. */
         private static String reason(FileSystemException failure) {
             if (failure instanceof AccessDeniedException) {
-                return "the user " + System.getProperty("user.name") + " may not write to "
+                return "the user " + System.getProperty("user.name") + " has no write permission for "
                         + Path.of(failure.getFile()).getParent();
             }
             return failure.getReason() == null
@@ -546,7 +546,7 @@ public final class DataDir {
         void run() {
             LOG.log(
                     System.Logger.Level.INFO,
-                    "taking in the backup that was restored in {0}, for {1}",
+                    "importing the restored backup in {0} for {1}",
                     dir.root(),
                     restored.identity());
             try {
@@ -562,7 +562,7 @@ public final class DataDir {
             }
             LOG.log(
                     System.Logger.Level.INFO,
-                    "the backup is taken in; {0} is not needed any more",
+                    "imported the restored backup; {0} can be deleted",
                     dir.importedDatabase());
         }
 
@@ -582,7 +582,7 @@ public final class DataDir {
 
         private UnusableDataDirException failure(RuntimeException reason) {
             return new UnusableDataDirException(
-                    "the backup in " + dir.database() + " can't be imported: " + reason.getMessage(), reason);
+                    "cannot import the backup " + dir.database() + ": " + reason.getMessage(), reason);
         }
     }
 }

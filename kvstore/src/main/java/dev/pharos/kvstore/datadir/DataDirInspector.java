@@ -90,13 +90,13 @@ final class DataDirInspector {
     private DataDirContent withoutLog() {
         if (hasDatabase) {
             return new Broken(
-                    dir.database() + " is the database of an etcd member, but its log is missing in " + dir.log()
+                    dir.database() + " is the database of an etcd member, but its Raft log is missing in " + dir.log()
                             + logHint() + "; restore the backup again into a new directory",
                     true);
         }
         if (!snapshots.stored().isEmpty() || (hasStore && hasApplied())) {
             return new Broken(
-                    "the log of the member in " + dir.root() + " is missing in " + dir.log() + logHint(), true);
+                    "the Raft log of the member in " + dir.root() + " is missing in " + dir.log() + logHint(), true);
         }
         return new Empty();
     }
@@ -108,7 +108,7 @@ final class DataDirInspector {
             return "; if the log is in a separate directory, pass it with --wal-dir";
         }
         boolean found = !SegmentFinder.find(new ReadOnlyDisk(dir.defaultLog())).isEmpty();
-        return found ? "; there is a log in " + dir.defaultLog() + ": start without --wal-dir" : "; check --wal-dir";
+        return found ? "; there is a Raft log in " + dir.defaultLog() + ": start without --wal-dir" : "; check --wal-dir";
     }
 
     /**
@@ -132,7 +132,7 @@ final class DataDirInspector {
                 && FirstSegmentSummary.of(logDisk, segments).isUnfinished();
         return isFirstStart
                 ? new Ours()
-                : new Broken("there is a log in " + dir.log() + ", but the store " + dir.store() + " is missing");
+                : new Broken("there is a Raft log in " + dir.log() + ", but the store " + dir.store() + " is missing");
     }
 
     private DataDirContent withDatabase(List<SegmentName> segments) {
@@ -143,12 +143,12 @@ final class DataDirInspector {
         }
         if (hasStore) {
             return new Broken(dir.root() + " contains both a store and the database of an etcd member, "
-                    + dir.database() + ": etcd was started on the data directory of a Pharos member; to keep the"
-                    + " store, move the database away");
+                    + dir.database() + ": etcd was started on the data directory of a Pharos member; to keep"
+ + " the store, move the etcd database out of the data directory");
         }
         if (log.isUnfinished()) {
-            return new Broken("the log in " + dir.log() + " has members, but no snapshot: a restore was interrupted,"
-                    + " or etcd was started for the first time; restore the backup again into a new directory");
+            return new Broken("the Raft log in " + dir.log() + " contains only the initial members and no snapshot: a restore was interrupted, or etcd"
+ + " was stopped during its first start; restore the backup again into a new directory");
         }
         return new OfEtcd();
     }
@@ -162,9 +162,9 @@ final class DataDirInspector {
             return format.matches("[1-9][0-9]{0,8}") && Integer.parseInt(format) <= DataDir.FORMAT
                     ? Optional.empty()
                     : Optional.of(new Broken(dir.root() + " has the data format " + format.replaceAll("\\W", "?")
-                            + ", and this build of Pharos reads formats up to " + DataDir.FORMAT
-                            + ". Nothing was changed. Start the newer build again; to go back for good, restore a"
-                            + " backup with this one"));
+                            + ", but this version of Pharos supports formats only up to " + DataDir.FORMAT
+                            + ". Nothing was changed. Start the newer version again, or, to"
+ + " downgrade permanently, restore a backup with this version"));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
@@ -177,7 +177,7 @@ final class DataDirInspector {
     private DataDirContent readRestored(FirstSegmentSummary log) {
         Optional<Snapshot> snapshot = snapshots.load(log.snapshotAt());
         if (snapshot.isEmpty()) {
-            return new Broken("the log in " + dir.log() + " starts with the snapshot at " + log.snapshotAt()
+            return new Broken("the Raft log in " + dir.log() + " starts with the snapshot at " + log.snapshotAt()
                     + ", which is missing in " + dir.snapshots()
                     + "; restore the backup again into a new directory");
         }
@@ -187,7 +187,7 @@ final class DataDirInspector {
                 MembershipChange change = MembershipChangeCodec.decode(entry);
                 members.add(MemberJson.read(new String(change.context().array(), UTF_8)));
             } catch (MalformedRecordException | IllegalArgumentException malformed) {
-                return new Broken("entry " + entry.id() + " of the log in " + dir.log() + " contains no valid member: "
+                return new Broken("entry " + entry.id() + " of the Raft log in " + dir.log() + " contains no valid member: "
                         + malformed.getMessage());
             }
         }
@@ -195,7 +195,7 @@ final class DataDirInspector {
         boolean complete = membership.members().size() == members.size()
                 && members.stream().allMatch(member -> membership.contains(member.id()));
         if (!complete || !membership.contains(log.identity().memberId())) {
-            return new Broken("the log in " + dir.log() + " of " + log.identity() + " has the members " + members
+            return new Broken("the Raft log in " + dir.log() + " of " + log.identity() + " has the members " + members
                     + ", but the snapshot has " + membership);
         }
         return new RestoredFromBackup(log.identity(), log.snapshotAt(), membership, members);

@@ -141,7 +141,7 @@ public final class EtcdDatabaseImporter {
         byte[] row = db.get("meta", APPLIED_INDEX.getBytes(UTF_8)).orElse(new byte[Long.BYTES]);
         long found = row.length == Long.BYTES ? ByteBuffer.wrap(row).getLong() : -1;
         if (Long.compareUnsigned(found, index) > 0) {
-            throw new IllegalArgumentException("it contains a later state, at index " + Long.toUnsignedString(found));
+            throw new IllegalArgumentException("the database is ahead of the snapshot, at index " + Long.toUnsignedString(found));
         }
     }
 
@@ -214,7 +214,7 @@ public final class EtcdDatabaseImporter {
         ImportProgressLog progress = new ImportProgressLog("importing " + database, fileBytes(), System::nanoTime);
         StoredBucket bucket = db.bucket("key")
                 .orElseThrow(
-                        () -> new IllegalArgumentException("it has no bucket \"key\", so it isn't an etcd database"));
+                        () -> new IllegalArgumentException("the file has no bucket \"key\", so it is not an etcd database"));
         try (BucketCursor rows = bucket.rows()) {
             while (rows.next()) {
                 byte[] value = rows.value();
@@ -242,7 +242,7 @@ public final class EtcdDatabaseImporter {
             return NEVER;
         }
         if (row.length != REVISION_BYTES) {
-            throw new IllegalArgumentException(name + " has " + row.length + " bytes");
+            throw new IllegalArgumentException(name + " has an invalid length of " + row.length + " bytes");
         }
         return ByteBuffer.wrap(row).getLong();
     }

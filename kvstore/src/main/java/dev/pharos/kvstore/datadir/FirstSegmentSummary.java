@@ -122,7 +122,7 @@ final class FirstSegmentSummary {
 
     LogIdentity identity() {
         if (identity == null) {
-            throw new IllegalStateException("nothing was read");
+            throw new IllegalStateException("the segment has not been read");
         }
         return identity;
     }

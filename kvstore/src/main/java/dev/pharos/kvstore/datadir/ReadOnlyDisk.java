@@ -72,7 +72,7 @@ record ReadOnlyDisk(Path folder) implements Disk {
 
     @Override
     public DiskLock lock() {
-        throw readOnly("a lock");
+        throw readOnly("lock");
     }
 
     private StorageException readOnly(String name) {
@@ -90,7 +90,7 @@ record ReadOnlyDisk(Path folder) implements Disk {
             try {
                 return channel.size();
             } catch (IOException failed) {
-                throw StorageException.io("sizing", name(), failed);
+                throw StorageException.io("reading the size of", name(), failed);
             }
         }
 

@@ -79,8 +79,9 @@ public final class SnapshotImport {
 
     private static UnusableDataDirException failure(EntryId at, Path database, RuntimeException reason) {
         return new UnusableDataDirException(
-                "the snapshot at " + describe(at) + " can't be installed from " + database + ": " + reason.getMessage()
-                        + "; the next start tries again; if the file is damaged, remove this member from the cluster"
+                "cannot install the snapshot at " + describe(at) + " from " + database + ": " + reason.getMessage()
+                        + "; the installation is retried at the next start; if the file"
+ + " is damaged, remove this member from the cluster"
                         + " and add it again, with an empty data directory",
                 reason);
     }

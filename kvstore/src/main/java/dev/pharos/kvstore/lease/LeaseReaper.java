@@ -279,7 +279,7 @@ public final class LeaseReaper {
             if (!isActive()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "expired leases can't be revoked while an alarm is active; retrying until the alarm is cleared"
+                        "cannot revoke expired leases while an alarm is active; retrying until the alarm is cleared"
                                 + " (see 'etcdctl alarm list')");
             }
             if (mayRetry(nowNanos)) {

@@ -531,7 +531,7 @@ public final class LeaseStore {
 
         public LeaseOptions {
             if (minTtlSeconds < 1 || expiriesPerSecond < 1 || checkpointInterval.toSeconds() < 1) {
-                throw new IllegalArgumentException("the bounds of leases must be positive");
+                throw new IllegalArgumentException("the minimum TTL, the checkpoint interval and the expiry rate must be positive");
             }
         }
 

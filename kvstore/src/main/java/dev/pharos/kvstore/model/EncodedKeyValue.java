@@ -113,7 +113,7 @@ public final class EncodedKeyValue {
                 }
             }
         } catch (IOException malformed) {
-            throw new IllegalArgumentException("not a KeyValue: " + malformed.getMessage(), malformed);
+            throw new IllegalArgumentException("malformed KeyValue: " + malformed.getMessage(), malformed);
         }
         Metadata metadata = new Metadata(createRevision, modRevision, version, lease);
         return new EncodedKeyValue(

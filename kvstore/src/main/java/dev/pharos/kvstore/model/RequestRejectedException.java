@@ -35,6 +35,6 @@ public final class RequestRejectedException extends RuntimeException {
     /** A timeout tells clients that the outcome is unknown, so they don't simply repeat the write. */
     public static RequestRejectedException responseDropped() {
         return new RequestRejectedException(
-                EtcdError.TIMEOUT, "the write was applied, but there is no memory for its response");
+                EtcdError.TIMEOUT, "the write was applied, but the member has too little memory for the response");
     }
 }

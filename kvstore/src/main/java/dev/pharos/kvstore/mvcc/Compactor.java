@@ -228,7 +228,7 @@ final class Compactor implements AutoCloseable {
     }
 
     private void remove(long revision) throws InterruptedException {
-        Invariant.check(revision > finishedRevision, "compactions come in order", revision, finishedRevision);
+        Invariant.check(revision > finishedRevision, "compactions must run in order", revision, finishedRevision);
         CompactionPass pass = new CompactionPass(revision);
         long startNanos = System.nanoTime();
         Failpoint.COMPACT_AFTER_COMMIT_SCHEDULED_COMPACT.hit();

@@ -87,6 +87,6 @@ final class KeyValueMetadata {
 
     private BackendException damaged() {
         return new BackendException(
-                "the store is damaged: a pair of " + pair.length() + " bytes is malformed at byte " + position);
+                "the store is damaged: a key-value pair of " + pair.length() + " bytes is malformed at byte " + position);
     }
 }

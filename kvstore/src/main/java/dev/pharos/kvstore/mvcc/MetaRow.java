@@ -51,7 +51,7 @@ public enum MetaRow {
         }
         if (value.length != Long.BYTES) {
             throw new BackendException(
-                    "the store is damaged: the row " + storedName + " has " + value.length + " bytes");
+                    "the store is damaged: the row " + storedName + " has an invalid length of " + value.length + " bytes");
         }
         return BigEndian.getLong(value, 0);
     }

@@ -100,7 +100,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
     static MvccStore open(Backend backend, StoreOptions options, LeaseAttachmentListener leases, Runnable afterBatch) {
         if (MetaRow.IMPORTING.get(backend, 0) != 0) {
             throw new BackendException("the store in " + backend.folder()
-                    + " is incomplete, because the process ended during an import; delete it and import again");
+                    + " is incomplete, because an import was interrupted; delete the store and repeat the import");
         }
         StoreRevisions revisions = StoreRevisions.of(backend);
         KeyIndex index = buildIndex(backend, revisions.compactRevision(), leases);
@@ -254,7 +254,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
      */
     public WriteTxn begin() {
         applyThread.check();
-        Invariant.check(!inTransaction, "one transaction at a time");
+        Invariant.check(!inTransaction, "only one transaction may be open at a time");
         inTransaction = true;
         return new WriteTxn(stage, () -> inTransaction = false);
     }
@@ -304,7 +304,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
      */
     public ChangeBatch publish() {
         applyThread.check();
-        Invariant.check(!inTransaction, "nothing is published inside a transaction");
+        Invariant.check(!inTransaction, "changes must not be published while a transaction is open");
         keyQueue.drop(stage);
         sizeTracker.store(stage.batch());
         if (stage.revision() != newest.revision()) {
@@ -427,8 +427,8 @@ public final class MvccStore implements AutoCloseable, EventHistory {
 
         public StoreOptions {
             if (compactionBatch < 1 || compactionPause.isNegative() || rememberedHashes < 0) {
-                throw new IllegalArgumentException("the compaction batch must be at least 1,"
-                        + " and neither pause nor number of hashes may be negative");
+                throw new IllegalArgumentException("the compaction batch size must be at least 1, and the pause"
+ + " and the number of hashes must not be negative");
             }
         }
     }

@@ -88,7 +88,7 @@ record ReadSnapshot(
         if (found == null) {
             requireNotCompacted(wanted);
             Invariant.check(
-                    false, "a record that is needed is in the history", subRevision.revision(), subRevision.sub());
+                    false, "an uncompacted record must be in the history", subRevision.revision(), subRevision.sub());
             throw new IllegalStateException("not reached");
         }
         return found;

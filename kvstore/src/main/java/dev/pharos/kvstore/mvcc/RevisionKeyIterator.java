@@ -56,7 +56,7 @@ final class RevisionKeyIterator implements KeyState {
     private void resolve() {
         if (!resolved) {
             HistoryRow record = snapshot.recordAt(newestSubRevision(), revision);
-            Invariant.check(record != null && record.isPut(), "a key that lives since before has a pair", revision);
+            Invariant.check(record != null && record.isPut(), "a live key must have a put record", revision);
             if (record != null) {
                 use(record);
             }

@@ -126,13 +126,13 @@ public final class WriteTxn {
     }
 
     private SubRevision nextPosition() {
-        Invariant.check(open, "a transaction that has ended changes nothing");
+        Invariant.check(open, "a transaction must not write after it has ended");
         return new SubRevision(stage.revision() + 1, changes++);
     }
 
     /** Ends the transaction. The revision increases if something has changed. */
     public void end() {
-        Invariant.check(open, "a transaction ends once");
+        Invariant.check(open, "a transaction must be ended only once");
         open = false;
         if (changes > 0) {
             stage.advanceTo(stage.revision() + 1);

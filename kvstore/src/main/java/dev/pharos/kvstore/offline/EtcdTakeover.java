@@ -87,7 +87,7 @@ public final class EtcdTakeover {
                 | BackendException
                 | IllegalArgumentException failure) {
             throw new UnusableDataDirException(
-                    "the data of etcd in " + dir.root() + " can't be taken over: " + failure.getMessage(), failure);
+                    "cannot convert the etcd data directory " + dir.root() + ": " + failure.getMessage(), failure);
         }
     }
 
@@ -99,12 +99,12 @@ public final class EtcdTakeover {
         requireConvertible();
         DiskLock lock = FileSystemDisk.at(draft.root()).lock();
         try {
-            LOG.log(System.Logger.Level.INFO, "taking over the data of etcd in {0}", dir.root());
+            LOG.log(System.Logger.Level.INFO, "converting the etcd data directory {0}", dir.root());
             LogContent log = dir.readLog();
             buildDraft(log);
             requireStopped();
             if (!log.endsLike(dir.readLog())) {
-                throw new IllegalArgumentException("etcd has run meanwhile; keep it from being restarted");
+                throw new IllegalArgumentException("etcd ran during the conversion; prevent etcd from restarting, and try again");
             }
             dir.replaceMember(kept);
         } finally {
@@ -115,19 +115,19 @@ public final class EtcdTakeover {
         }
         LOG.log(
                 System.Logger.Level.INFO,
-                "the data of etcd is taken over; its files stay in {0} until you delete them",
+                "converted the etcd data directory; the original files remain in {0} until you delete them",
                 kept);
     }
 
     private void requireConvertible() throws IOException {
         requireStopped();
         if (Files.exists(kept)) {
-            throw new IllegalArgumentException(kept + " is left from an earlier time; move it away");
+            throw new IllegalArgumentException(kept + " already exists, probably from an earlier conversion; move it out of the data directory");
         }
         try (BoltDatabase db = BoltDatabase.open(database(dir.readLog()))) {
             String version = EtcdDatabaseImporter.clusterVersion(db);
             if (EtcdVersions.isTooNew(version) && members(db).size() > 1) {
-                throw new IllegalArgumentException("nothing was changed, so start etcd again: "
+                throw new IllegalArgumentException("nothing was changed, so you can start etcd again; "
                         + EtcdVersions.findJoinObstacle(version).orElseThrow());
             }
         }
@@ -137,7 +137,7 @@ public final class EtcdTakeover {
     private void requireStopped() throws IOException {
         try (FileChannel segment = FileChannel.open(dir.lastSegment(), StandardOpenOption.WRITE)) {
             if (segment.tryLock() == null) {
-                throw new IllegalArgumentException("etcd still runs; stop it first");
+                throw new IllegalArgumentException("etcd is still running; stop it first");
             }
         }
     }
@@ -151,8 +151,8 @@ public final class EtcdTakeover {
             }
             if (!dir.hasReceivedSnapshot(snapshot)) {
                 throw new IllegalArgumentException(
-                        "its database is at entry " + appliedIndex(db) + ", but its log begins after " + snapshot
-                                + ", so it lacks writes; replace this member, or restore a backup");
+                        "the database is at entry " + appliedIndex(db) + ", but the Raft log starts after entry " + snapshot
+                                + ", so writes are missing; replace this member, or restore a backup");
             }
             return dir.receivedDatabase(snapshot);
         }
@@ -184,7 +184,7 @@ public final class EtcdTakeover {
         try (BoltDatabase db = BoltDatabase.open(database)) {
             long index = appliedIndex(db);
             if (index > log.last().index()) {
-                throw new IllegalArgumentException("its database is at entry " + index + ", but its log ends at "
+                throw new IllegalArgumentException("the database is at entry " + index + ", but the Raft log ends at entry "
                         + log.last().index());
             }
             applied = log.entries().stream()

@@ -46,13 +46,13 @@ public record StoppedMember(
     public static StoppedMember read(DataDir dir, Path scratch) {
         DataDirContent content = dir.inspect();
         if (content instanceof DataDirContent.RestoredFromBackup) {
-            throw new IllegalStateException(dir.root() + " is recovered or restored already; start its member");
+            throw new IllegalStateException(dir.root() + " has already been recovered or restored; start the member");
         }
         if (!(content instanceof DataDirContent.Ours)) {
             throw new UnusableDataDirException(
                     content instanceof DataDirContent.Broken broken
                             ? broken.reason()
-                            : "there is no data of Pharos in " + dir.root());
+                            : "there is no Pharos data in " + dir.root());
         }
         LogContent log;
         try {
@@ -89,17 +89,19 @@ public record StoppedMember(
         } catch (StorageException | BackendException | IOException failure) {
             // This member may be the best survivor, so a recovery must not go on without it.
             throw new IllegalStateException(
-                    dir.root() + " is sound, but its copy in " + scratch + " has failed: " + failure.getMessage()
-                            + "; make room there or set TMPDIR, stop the member, and try again",
+                    dir.root() + " is intact, but processing its temporary copy in " + scratch + " failed: " + failure.getMessage()
+                            + "; free disk space there or set TMPDIR, make sure"
+ + " that the member is stopped, and try again",
                     failure);
         }
     }
 
     private static void requireContinuous(long applied, LogContent log) {
         if (applied < log.snapshot().at().index() || applied > log.last().index()) {
-            throw new UnusableDataDirException("the store is at entry " + applied + ", but the log goes from "
+            throw new UnusableDataDirException("the store is at entry " + applied + ", but the Raft log covers entries "
                     + log.snapshot().at().index() + " to " + log.last().index()
-                    + "; if the member was receiving a snapshot, start it for a moment, so that it installs it");
+                    + "; if the member was receiving a snapshot, start the"
+ + " member briefly so that it installs the snapshot");
         }
     }
 

@@ -49,7 +49,7 @@ public final class AuthOperations {
         if (grows && member.auth().heapBytes() > maxHeapBytes) {
             throw new RequestRejectedException(
                     EtcdError.NO_SPACE,
-                    "users and roles fill their " + (maxHeapBytes >> 20) + " MiB; delete some that are unused");
+                    "users and roles exceed their memory limit of " + (maxHeapBytes >> 20) + " MiB; delete unused users or roles");
         }
         return gate.propose(principal, request, ResponseHeader.class);
     }
@@ -58,7 +58,7 @@ public final class AuthOperations {
         if (request.getSerializedSize() > MAX_REQUEST_BYTES) {
             throw new RequestRejectedException(
                     EtcdError.REQUEST_TOO_LARGE,
-                    "a request about users or roles may have " + MAX_REQUEST_BYTES + " bytes");
+                    "a user or role request is limited to " + MAX_REQUEST_BYTES + " bytes");
         }
     }
 

@@ -82,7 +82,7 @@ public final class AutoMaintenance {
         isShortOfRoom = quota.compactableUsage() > (isShortOfRoom ? COMPACT_DOWN_TO : COMPACT_ABOVE);
         if (nowNanos - disarmNanos >= 0) {
             start(
-                    "disarming the alarm NOSPACE",
+                    "disarming the NOSPACE alarm",
                     quota.propose(AlarmAction.DEACTIVATE, alarm.orElseThrow().member()));
         } else if ((isShortOfRoom || alarm.isPresent()) && store.hasDeadKeys()) {
             // They leave the memory with the next entry, and clients may write none.
@@ -114,15 +114,15 @@ public final class AutoMaintenance {
         }
         LOG.log(
                 Level.INFO,
-                "compacting the history before revision " + revision + " to make room: " + quota.describeUsage());
-        start("the compaction", member.ownWrites().compact(revision));
+                "compacting the history before revision " + revision + " to free space: " + quota.describeUsage());
+        start("compacting the history", member.ownWrites().compact(revision));
     }
 
     private void start(String what, CompletionStage<?> step) {
         proposal = step.toCompletableFuture().whenComplete((done, failure) -> {
             // Another member may have compacted first.
             if (failure != null && !KvOperations.errorOf(failure).equals(Optional.of(EtcdError.COMPACTED))) {
-                LOG.log(Level.WARNING, what + " has failed, and will be tried again: " + CompletionCause.of(failure));
+                LOG.log(Level.WARNING, what + " failed and will be retried: " + CompletionCause.of(failure));
             }
         });
     }

@@ -54,9 +54,8 @@ public final class CopyGuard {
     }
 
     private static Status readOnly(SiteKeys site) {
-        return Status.PERMISSION_DENIED.withDescription("the keys below " + site.copyPrefix()
-                + " are read-only copies; change them in their home, the site " + site.site()
-                + ", where they don't have this prefix");
+        return Status.PERMISSION_DENIED.withDescription("the keys with the prefix " + site.copyPrefix() + " are read-only copies; change the originals in site " + site.site()
+                + ", where they do not have this prefix");
     }
 
     private static List<SiteKeys> changedCopies(MemberContext member, RequestedChanges changes) {

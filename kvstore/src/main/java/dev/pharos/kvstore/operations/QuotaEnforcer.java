@@ -174,7 +174,7 @@ public final class QuotaEnforcer {
     String describeUsage() {
         return quotaUsage() >= compactableUsage()
                 ? "the store uses " + Math.round(100 * quotaUsage()) + "% of its quota"
-                : "keys use " + Math.round(100 * indexUsage()) + "% of their share of the heap";
+                : "the key index uses " + Math.round(100 * indexUsage()) + "% of the memory for keys";
     }
 
     private double quotaUsage() {
@@ -235,8 +235,8 @@ public final class QuotaEnforcer {
         if (free < heapShareBytes / 2 && created.get() + bytes > free / 4) {
             throw new RequestRejectedException(
                     EtcdError.NO_SPACE,
-                    "the memory for keys is half full, and " + tenant + " has used its share for keys above "
-                            + LONG_KEY_BYTES + " bytes; use shorter keys, delete some, or raise PHAROS_HEAP");
+                    "the memory for keys is more than half full, and " + tenant + " has used its share for keys longer than "
+                            + LONG_KEY_BYTES + " bytes; use shorter keys, delete keys, or increase PHAROS_HEAP");
         }
         CompletionStage<T> result = write.get();
         created.addAndGet(bytes);
@@ -255,7 +255,7 @@ public final class QuotaEnforcer {
         // A new member may have replayed a flood, and not yet the compaction that followed it.
         if (member.store().isCompacting()) {
             return CompletableFuture.failedFuture(
-                    new RequestRejectedException(EtcdError.NO_SPACE, "a compaction is making room; try again"));
+                    new RequestRejectedException(EtcdError.NO_SPACE, "a compaction is freeing space; retry the request later"));
         }
         if (!hasMemory && member.store().hasDeadKeys()) {
             // Dead keys leave the index when the next entries are applied. This entry has no other effect.
@@ -283,12 +283,10 @@ public final class QuotaEnforcer {
         if (explained.compareAndSet(false, true)) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "no memory for more keys: their index takes "
+                    "no memory for more keys: the key index uses "
                             + member.store().indexBytes() / MIB
-                            + " MiB and leases take "
-                            + member.applied().leases().heapBytes() / MIB + " MiB of the " + heapShareBytes / MIB
-                            + " MiB that they may take of the heap. Delete keys and compact, or restart with a larger"
-                            + " PHAROS_HEAP");
+                            + " MiB and leases use "
+                            + member.applied().leases().heapBytes() / MIB + " MiB of their shared limit of " + heapShareBytes / MIB + " MiB; delete keys and compact the history, or restart with a larger PHAROS_HEAP");
         }
     }
 

@@ -197,10 +197,10 @@ public final class ReadCost {
     public static RequestRejectedException tooLarge(long bytes, long limit) {
         return new RequestRejectedException(
                 EtcdError.REQUEST_TOO_LARGE,
-                "this needs " + bytes + " bytes of memory, and the limit is " + limit
+                "the request needs " + bytes + " bytes of memory, but the limit is " + limit
                         + ". Read the range in key order and in pages: set a limit, start each page after the"
                         + " last key of the previous one, and use the revision in the header of the first page."
-                        + " Delete a long range part by part.");
+                        + " Delete a large range in several requests.");
     }
 
     /**

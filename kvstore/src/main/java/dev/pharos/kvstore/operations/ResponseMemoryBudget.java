@@ -83,7 +83,7 @@ public final class ResponseMemoryBudget {
             if (!tryAcquire(wanted)) {
                 throw new RequestRejectedException(
                         EtcdError.TOO_MANY_REQUESTS,
-                        "the unsent responses for " + tenant + " fill its share of the memory");
+                        tenant + " has used up its share of the memory for unsent responses");
             }
         }
 

@@ -173,12 +173,12 @@ final class SpaceReserve {
         if (cause == null) {
             return;
         }
-        String reason = space.text + " is " + 100 * after / quotaBytes + "% full, and the rest is kept for others: "
-                + writer + " has lately written " + (cause >> 10)
-                + " KiB or more. Stop it; then delete keys and compact, or raise " + space.setting;
+        String reason = space.text + " is " + 100 * after / quotaBytes + "% full, and the remaining space is reserved for other clients: "
+                + writer + " has recently written at least " + (cause >> 10)
+                + " KiB. Stop that client, then delete keys and compact the history, or increase " + space.setting;
         if (written.atNanos() - nextLogNanos >= 0) {
             nextLogNanos = written.atNanos() + LOG_INTERVAL_NANOS;
-            LOG.log(System.Logger.Level.WARNING, "refusing writes: " + reason);
+            LOG.log(System.Logger.Level.WARNING, "rejecting writes: " + reason);
         }
         throw new RequestRejectedException(EtcdError.NO_SPACE, reason);
     }

@@ -80,8 +80,8 @@ public final class V2Operations {
         memberWithoutV2().ifPresent(other -> {
             throw new V2Exception(
                     V2Exception.Code.RAFT_INTERNAL,
-                    "v2 writes are refused while member " + other.hexId() + " is in the cluster: it has no v2 API,"
-                            + " and etcd 3.6 or later would crash; replace it with Pharos, or use the v3 API");
+                    "v2 writes are rejected while member " + other.hexId() + " is in the cluster: that member has no v2 API, and a v2 write crashes etcd"
+ + " 3.6 or later; replace the member with Pharos, or use the v3 API");
         });
         AlarmStore alarms = member.applied().alarms();
         if (alarms.isActive(Kind.CORRUPT)) {
@@ -93,7 +93,8 @@ public final class V2Operations {
         }
         if (needsSpace && isFull) {
             throw new RequestRejectedException(
-                    EtcdError.NO_SPACE, "delete v2 keys and run etcdctl defrag, or raise --quota-backend-bytes");
+                    EtcdError.NO_SPACE, "the v2 keys exceed the quota; delete v2 keys and run"
+ + " etcdctl defrag, or increase --quota-backend-bytes");
         }
         return gate.proposeV2(principal, request, needsSpace).toCompletableFuture();
     }

@@ -129,7 +129,7 @@ final class QuotaAccount {
         if (limitsStore && v2Bytes > 0) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription(ErrorExplanation.QUOTA_EXCEEDED + quota.subject()
-                            + " has a limit for bytes or keys, which cannot be counted for the v2 API; use the v3 API")
+                            + " has a limit for bytes or keys, which cannot be enforced for v2 writes; use the v3 API")
                     .asRuntimeException();
         }
         for (Map.Entry<Bytes, PutRequest> put : byKey.entrySet()) {

@@ -131,7 +131,7 @@ public final class TenantQuotas implements ChangeBatchListener {
         if (changesQuotas(changes, now.store().view())) {
             if (isUser && !now.auth().state().permissionsOf(tenant.name()).isRoot()) {
                 throw new RequestRejectedException(
-                        EtcdError.PERMISSION_DENIED, "only the role root may change the keys below " + Quota.KEYS);
+                        EtcdError.PERMISSION_DENIED, "the role root is required to change keys with the prefix " + Quota.KEYS);
             }
             // No quota may keep an operator from lifting it.
             return proposal.get();
@@ -220,7 +220,7 @@ public final class TenantQuotas implements ChangeBatchListener {
                 Quota quota = demand.getKey().quota();
                 if (nowNanos - nextLogNanos >= 0) {
                     nextLogNanos = nowNanos + LOG_INTERVAL_NANOS;
-                    LOG.log(System.Logger.Level.WARNING, "refusing writes: " + quota.describeExcess(excess.get()));
+                    LOG.log(System.Logger.Level.WARNING, "rejecting writes: " + quota.describeExcess(excess.get()));
                 }
                 throw quota.exceeded(excess.get());
             }

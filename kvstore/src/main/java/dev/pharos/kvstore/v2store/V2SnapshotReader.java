@@ -59,7 +59,7 @@ public final class V2SnapshotReader {
         try {
             new V2SnapshotReader(json, backend).readStore();
         } catch (IOException malformed) {
-            throw new IllegalArgumentException("its v2 store is not valid JSON: " + malformed.getMessage(), malformed);
+            throw new IllegalArgumentException("the v2 store is not valid JSON: " + malformed.getMessage(), malformed);
         }
     }
 
@@ -172,7 +172,7 @@ public final class V2SnapshotReader {
     private static V2Event event(JsonObject json) {
         String label = json.get("action").getAsString();
         V2Event.Action action = V2Event.Action.labelled(label)
-                .orElseThrow(() -> new IllegalArgumentException("its v2 history has the unknown action " + label));
+                .orElseThrow(() -> new IllegalArgumentException("the v2 history has the unknown action " + label));
         JsonObject node = json.getAsJsonObject("node");
         JsonObject previous = json.getAsJsonObject("prevNode");
         JsonObject timed = previous == null || node.has("expiration") ? node : previous;

@@ -132,8 +132,8 @@ public final class V2SnapshotWriter {
     private void write(String text) {
         byte[] bytes = text.getBytes(UTF_8);
         if (out.size() + (long) bytes.length > maxBytes) {
-            throw new IllegalStateException("the v2 keys don't fit into a snapshot for etcd 3.4 or 3.5, which may have "
-                    + (maxBytes >> 20) + " MiB here; remove v2 keys, or raise PHAROS_HEAP");
+            throw new IllegalStateException("the v2 keys do not fit into a snapshot for etcd 3.4 or 3.5, which is limited to "
+                    + (maxBytes >> 20) + " MiB on this member; delete v2 keys, or increase PHAROS_HEAP");
         }
         out.write(bytes, 0, bytes.length);
     }

@@ -46,7 +46,7 @@ public record WatchHubOptions(
 
     public WatchHubOptions {
         if (recentBytes < 0 || fragmentBytes <= 0) {
-            throw new IllegalArgumentException("sizes must be positive");
+            throw new IllegalArgumentException("recentBytes must not be negative, and fragmentBytes must be positive");
         }
         if (progressInterval.compareTo(MIN_PROGRESS_INTERVAL) < 0) {
             throw new IllegalArgumentException("the progress interval must be at least " + MIN_PROGRESS_INTERVAL);
@@ -57,7 +57,7 @@ public record WatchHubOptions(
     record ReadLimit(int events, long bytes) {
         ReadLimit {
             if (events <= 0 || bytes <= 0) {
-                throw new IllegalArgumentException("a turn must allow something");
+                throw new IllegalArgumentException("the read limits must be positive");
             }
         }
     }
@@ -70,7 +70,7 @@ public record WatchHubOptions(
     record WatchLimits(int streams, int watchersPerStream, int watchers, int pendingRequests) {
         WatchLimits {
             if (Math.min(Math.min(streams, watchersPerStream), Math.min(watchers, pendingRequests)) <= 0) {
-                throw new IllegalArgumentException("limits must be positive");
+                throw new IllegalArgumentException("the watch limits must be positive");
             }
         }
     }

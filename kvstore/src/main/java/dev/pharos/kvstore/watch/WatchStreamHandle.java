@@ -88,7 +88,7 @@ public final class WatchStreamHandle implements AutoCloseable {
     private WatchStreamState requireOpen() {
         WatchStreamState opened = stream;
         if (opened == null) {
-            throw new IllegalStateException("the stream was not opened first");
+            throw new IllegalStateException("the watch stream has not been opened");
         }
         return opened;
     }

@@ -137,7 +137,7 @@ class InstallCrashTest {
                 assertThatThrownBy(() -> follower.restore(snapshot))
                         .as("%d of %d bytes", length, whole.length)
                         .isInstanceOf(UnusableDataDirException.class)
-                        .hasMessageContaining("can't be installed from " + database);
+                        .hasMessageContaining("cannot install the snapshot at ").hasMessageContaining(" from " + database);
             }
             assertThat(follower.facts()).isEqualTo(before);
             assertThat(follower.stores()).containsExactly("kv");
@@ -189,7 +189,7 @@ class InstallCrashTest {
             follower.receive(earlier, body);
             assertThatThrownBy(() -> follower.restore(earlier))
                     .hasMessageContaining(
-                            "it contains a later state, at index " + later.at().index());
+                            "the database is ahead of the snapshot, at index " + later.at().index());
         }
     }
 }

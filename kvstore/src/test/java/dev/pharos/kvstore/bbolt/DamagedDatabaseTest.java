@@ -139,7 +139,7 @@ class DamagedDatabaseTest {
         byte[] newer = new MetaPage(FilePatch.PAGE_SIZE, 2, 2, 20, 2).encode();
         System.arraycopy(newer, 0, good, 0, newer.length);
         Files.write(file, good);
-        assertReported("page 2 is neither a leaf nor a branch, but has the kind 16");
+        assertReported("page 2 is neither a leaf nor a branch, but has page type 16");
     }
 
     @Test
@@ -155,9 +155,9 @@ class DamagedDatabaseTest {
     @Test
     void a_meta_page_with_too_many_pages_is_reported() {
         new FilePatch(file).metas(5, 1L << 40).save();
-        assertReported("counts 1099511627776 pages");
+        assertReported("declares 1099511627776 pages");
         new FilePatch(file).metas(5, -1).save();
-        assertReported("counts 18446744073709551615 pages");
+        assertReported("declares 18446744073709551615 pages");
     }
 
     @Test
@@ -198,7 +198,7 @@ class DamagedDatabaseTest {
         FilePatch patch = new FilePatch(file);
         int leaf = patch.find(LEAF, 3);
         patch.putInt(leaf, OVERFLOW_AT, -1).save();
-        assertReported("page " + leaf + " has 4294967296 pages");
+        assertReported("page " + leaf + " spans 4294967296 pages");
     }
 
     @Test

@@ -177,7 +177,7 @@ class DataDirInspectorTest {
     @Test
     void an_incomplete_restore_is_rejected() throws IOException {
         putDatabase();
-        assertThat(broken()).contains("its log is missing", "restore the backup again");
+        assertThat(broken()).contains("its Raft log is missing", "restore the backup again");
         restored.makeFounders();
         assertThat(broken()).contains("a restore was interrupted");
     }

@@ -91,7 +91,7 @@ class DataDirLockTest {
                     .isInstanceOf(UnusableDataDirException.class)
                     .hasMessageContaining(dir.root().toString())
                     .hasMessageContaining("is in use by this process already")
-                    .hasMessageContaining("stop the other one or choose another --data-dir");
+                    .hasMessageContaining("stop the other member or choose another --data-dir");
         }
         claim(Duration.ZERO).close();
     }

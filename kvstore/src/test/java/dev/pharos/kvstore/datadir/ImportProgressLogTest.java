@@ -44,11 +44,11 @@ class ImportProgressLogTest {
 
     @Test
     void the_progress_is_logged_every_few_seconds() {
-        ImportProgressLog progress = new ImportProgressLog("taking in", 40_960, () -> now);
+        ImportProgressLog progress = new ImportProgressLog("importing", 40_960, () -> now);
         for (int row = 1; row <= 4096; row++) {
             progress.read(10);
             now += Duration.ofSeconds(4).toNanos() / 2048;
         }
-        assertThat(lines).containsExactly("taking in: 50%, 2048 rows", "taking in: 99%, 4096 rows");
+        assertThat(lines).containsExactly("importing: 50%, 2048 rows", "importing: 99%, 4096 rows");
     }
 }

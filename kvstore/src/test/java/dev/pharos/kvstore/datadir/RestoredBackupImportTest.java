@@ -259,7 +259,7 @@ class RestoredBackupImportTest {
         DataDir dir = restoredFrom(file);
         assertThatThrownBy(() -> ImportedMember.start(dir))
                 .isInstanceOf(UnusableDataDirException.class)
-                .hasMessageContaining("it has no bucket \"key\"");
+                .hasMessageContaining("the file has no bucket \"key\"");
         assertThat(dir.database()).exists();
         assertThat(dir.store()).doesNotExist();
         assertThat(dir.unfinishedStore()).doesNotExist();

@@ -142,7 +142,7 @@ class LeaseReaperTest {
             }
             assertThat(tried).isBetween(8, 12);
         });
-        assertThat(warnings).singleElement().asString().startsWith("expired leases can't be revoked");
+        assertThat(warnings).singleElement().asString().startsWith("cannot revoke expired leases");
 
         clock.advance(RevokeBackoff.MAX_DELAY);
         reaper.check();

@@ -37,7 +37,7 @@ final class SpaceReserveTest {
 
     @Test
     void a_user_gains_nothing_by_changing_folders() {
-        assertThat(flood(REPORTS, "folder%d/key").advice()).contains("user \"reports\" has lately written");
+        assertThat(flood(REPORTS, "folder%d/key").advice()).contains("user \"reports\" has recently written");
         assertThat(used / PERCENT).isEqualTo(84);
     }
 
@@ -54,7 +54,7 @@ final class SpaceReserveTest {
 
     @Test
     void a_client_without_a_user_is_rejected_later_if_it_changes_folders() {
-        assertThat(flood(ROOT, "folder%d/key").advice()).contains("user \"root\" has lately written");
+        assertThat(flood(ROOT, "folder%d/key").advice()).contains("user \"root\" has recently written");
         assertThat(used / PERCENT).isEqualTo(96);
 
         write(REPORTS, "one", 1000);

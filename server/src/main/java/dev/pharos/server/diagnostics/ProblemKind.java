@@ -86,7 +86,7 @@ public enum ProblemKind {
             "pharos top --once --sort bytesWritten"),
     CALLS_REJECTED(
             "Member {member} has refused {calls} calls in a minute, because of a quota or for lack of space",
-            "Stop or mend the client, or give it more. The member’s log has the reason after “refusing writes”.",
+            "Stop or mend the client, or give it more. The member’s log has the reason after “rejecting writes”.",
             "pharos top --once --sort refused"),
     LEASES_LEAK(
             "{leases} leases have no keys",

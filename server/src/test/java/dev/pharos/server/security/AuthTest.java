@@ -207,7 +207,7 @@ class AuthTest {
         cluster = resources.register(LocalCluster.start(folder.resolve("data"), pki.flags("--bcrypt-cost=4")));
         UserClient app = UserClient.anonymous(resources.register(pki.connect(cluster.endpoint(), pki.issue("app"))));
         root = app.enableAuth();
-        assertThat(app.explanation("Put", KEY)).isEqualTo("user \"app\" doesn't exist");
+        assertThat(app.explanation("Put", KEY)).isEqualTo("user \"app\" does not exist");
         root.addUser("app", APP);
 
         assertThat(app.outcome("Put", KEY)).isEqualTo("OK");

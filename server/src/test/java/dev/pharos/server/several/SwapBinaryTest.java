@@ -128,7 +128,7 @@ class SwapBinaryTest {
         IntStream.range(0, 55).forEach(number -> member.put("later", "value" + number));
         member.process().terminate();
         Files.write(database, old);
-        assertThatThrownBy(() -> takeOver(member)).hasMessageContaining("so it lacks writes");
+        assertThatThrownBy(() -> takeOver(member)).hasMessageContaining("so writes are missing");
     }
 
     @Test
@@ -139,7 +139,7 @@ class SwapBinaryTest {
         cluster.found(members.subList(0, 2));
         cluster.join(members.get(0), members.get(2));
         ClusterProcessMember first = members.get(0);
-        assertThatThrownBy(() -> takeOver(first)).hasMessageContaining("etcd still runs");
+        assertThatThrownBy(() -> takeOver(first)).hasMessageContaining("etcd is still running");
         if (EtcdProcess.version().startsWith("3.7.")) {
             downgradeAfterRejection(first);
         }

@@ -143,7 +143,7 @@ class V2MixedClusterTest {
         cluster.foundForPharos(List.of(etcd));
         ClusterProcessMember ours = cluster.join(etcd, ours());
 
-        assertThat(v2(ours).put("/keys/k", "value=v").body()).contains("v2 writes are refused while member");
+        assertThat(v2(ours).put("/keys/k", "value=v").body()).contains("v2 writes are rejected while member");
 
         cluster.moveLeader(ours);
         cluster.remove(ours, etcd);

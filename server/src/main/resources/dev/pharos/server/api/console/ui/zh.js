@@ -449,8 +449,8 @@ export default {
     '按此速度，存储会在历史可被压缩之前写满。请停止或限制大量写入的客户端：',
   'Member {member} has refused {calls} calls in a minute, because of a quota or for lack of space':
     '成员 {member} 在一分钟内因配额或空间不足拒绝了 {calls} 次调用',
-  'Stop or mend the client, or give it more. The member’s log has the reason after “refusing writes”.':
-    '请停止或修复该客户端，或提高其配额。原因见成员日志中“refusing writes”之后的内容。',
+  'Stop or mend the client, or give it more. The member’s log has the reason after “rejecting writes”.':
+    '请停止或修复该客户端，或提高其配额。原因见成员日志中“rejecting writes”之后的内容。',
   '{leases} leases have no keys': '{leases} 个租约没有关联任何键',
   'A client probably grants leases, and neither uses nor revokes them. Restart or limit it:':
     '可能有客户端申请租约后既不使用也不撤销。请重启或限制它：',
