@@ -129,7 +129,8 @@ class PreflightCheckTest {
         Files.createDirectory(folder.resolve("base"));
         assertThatThrownBy(() -> await(options(folder, 0)))
                 .isInstanceOf(UnusableDataDirException.class)
-                .hasMessageContaining(folder + " is not a Pharos data directory and contains other files (PG_VERSION, base); set");
+                .hasMessageContaining(
+                        folder + " is not a Pharos data directory and contains other files (PG_VERSION, base); set");
         assertThat(folder.resolve("member")).doesNotExist();
     }
 

@@ -47,8 +47,8 @@ import java.util.function.Supplier;
 
 /**
  * The store that is currently in use: log entries are applied to it and readers read from it. Installing a snapshot
- * replaces it as a whole, so keep what you get from here only for one request; it stays valid for that time.
- * Thread-safe; only the apply thread replaces the store.
+ * replaces it as a whole, so keep the objects that this class returns only for one request. They stay valid for that
+ * long. Thread-safe; only the apply thread replaces the store.
  */
 public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
     /**
@@ -61,8 +61,8 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
         private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
         /**
-         * Few requests take longer than the default timeout. Those that do are reading rows most of the time, which is
-         * waited for.
+         * Few requests exceed the default timeout. Those mostly read rows, and a replaced store stays open during
+         * reads.
          */
         public StoreLocation(DataDir dir, BackendOptions rows, StoreOptions store) {
             this(dir, rows, store, DEFAULT_TIMEOUT);
@@ -157,8 +157,8 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
     }
 
     /**
-     * Returns the new store, which isn't visible yet and has a lease store of its own. If the process ends before the
-     * store is in place, the next start repeats the installation; later, it uses the new store.
+     * Returns the new store, which isn't visible yet and has a lease store of its own. If the process dies before the
+     * store is in place, the next start repeats the installation. Otherwise it uses the new store.
      */
     private OpenStore importAndOpen(Snapshot snapshot, ReplicatedState previous) {
         Failpoint.APPLY_BEFORE_OPEN_SNAPSHOT.hit();
@@ -183,7 +183,7 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
         callbacks.installListener().stepCompleted(completed);
     }
 
-    /** The readers of stores that were replaced earlier have had enough time, so these are closed now. */
+    /** Also closes the stores that were replaced earlier, because their readers have had enough time. */
     private void retire(OpenStore previous) {
         synchronized (retired) {
             retired.removeIf(RetiredStore::isDeleted);
@@ -209,7 +209,7 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
         }
     }
 
-    /** Follows the installation of a snapshot. Called on the apply thread, and on the starting thread before that. */
+    /** Observes the installation of a snapshot. Called on the apply thread, and on the starting thread before that. */
     public interface SnapshotInstallListener {
         SnapshotInstallListener NONE = new SnapshotInstallListener() {};
 
@@ -249,11 +249,11 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
         }
 
         /** If the store was closed while a reader was delayed, reads from the store that replaced it. */
-        private <T> T query(Function<MvccStore, T> question) {
+        private <T> T query(Function<MvccStore, T> function) {
             MvccStore store = stores.get();
             while (true) {
                 try {
-                    return question.apply(store);
+                    return function.apply(store);
                 } catch (BackendClosedException closed) {
                     MvccStore newest = stores.get();
                     if (newest == store) {
@@ -267,8 +267,8 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
 
     /**
      * A store that was replaced. It stays open for a while, because requests may still have a view of it, and then as
-     * long as it is being read, up to a limit. After that it is closed and deleted. If it can't be deleted, the next
-     * start does it. Uses its own thread; thread-safe.
+     * long as it is being read, up to a limit. After that it is closed and deleted. If the deletion fails, the next
+     * start deletes the store. Uses its own thread; thread-safe.
      */
     private static final class RetiredStore implements AutoCloseable {
         private static final System.Logger LOG = System.getLogger(RetiredStore.class.getName());
@@ -300,12 +300,13 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
                 }
                 backend.close();
                 if (!backend.isInUse()) {
-                    DurableDirectories.remove(backend.folder());
+                    DurableDirectories.remove(backend.directory());
                 }
             } catch (UncheckedIOException rejected) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "cannot delete the replaced store in " + backend.folder() + "; it will be deleted at the next start",
+                        "cannot delete the replaced store in " + backend.directory()
+                                + "; it will be deleted at the next start",
                         rejected);
             } catch (InterruptedException interruption) {
                 Thread.currentThread().interrupt();

@@ -28,8 +28,8 @@ public final class MemberSnapshot implements AutoCloseable {
     }
 
     /**
-     * Creates a snapshot of the published state; reads all rows once. While members of etcd may need the v2 tree, it is
-     * in the message, where they expect it. Otherwise it is in the database, which has no size limit.
+     * Creates a snapshot of the published state; reads all rows once. While etcd members may need the v2 tree, the tree
+     * is sent in the message, where they expect it. Otherwise it is sent in the database file, which has no size limit.
      *
      * @param maxDataBytes the limit for a v2 tree in the message
      */

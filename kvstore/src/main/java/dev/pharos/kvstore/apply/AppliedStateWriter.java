@@ -92,7 +92,7 @@ public final class AppliedStateWriter implements AlarmPersistence, AuthPersisten
         store.stageRemoval(ColumnFamily.LEASE, bigEndian(id));
     }
 
-    /** Stores the user that has asked for a lease. etcd's format has no place for it, so snapshots lack it. */
+    /** Stores the user that requested a lease. etcd's format has no such field, so snapshots omit it. */
     void saveOwner(long id, String user) {
         store.stage(ColumnFamily.META, ownerKey(id), user.getBytes(UTF_8));
     }

@@ -135,7 +135,7 @@ final class AuthCommands {
         auth.grantPermission(request.getName(), request.getPerm());
     }
 
-    /** Only members of etcd 3.4 propose a password without its hash, so only then the apply thread computes one. */
+    /** Only etcd 3.4 proposes a password without its hash. Only in that case does the apply thread hash it. */
     private ByteString hash(String base64Hash, ByteString password, long requestId) {
         if (base64Hash.isEmpty() && !password.isEmpty()) {
             return PasswordHashes.hashInLog(password, requestId, auth.state().revision());

@@ -122,7 +122,7 @@ final class KvCommandExecutor implements RangeSource {
         return response;
     }
 
-    /** Whether further ranges are left out, so that the response must not be sent. */
+    /** Whether the read limit is exceeded. Further ranges are then skipped, and the response must not be sent. */
     boolean hasReadTooMuch() {
         return readBytes > maxReadBytes;
     }

@@ -39,7 +39,7 @@ import java.util.Optional;
  *
  * <p>The changes of all entries in a batch become visible with one write, which also stores the applied index. After
  * that the callers get their results, and then the listeners get the changes. So a client can read what it has written,
- * and after a crash the store says exactly which entries must be applied again. That is why the write needs no sync:
+ * and after a crash the store records exactly which entries must be applied again. That is why the write needs no sync:
  * the store is flushed only before the log is compacted.
  */
 public final class KvStateMachine implements StateMachine<AppliedResult> {
@@ -51,7 +51,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
         void clusterChanged(ClusterState cluster);
     }
 
-    /** Receive what was applied. */
+    /** The listeners that are notified of applied entries. */
     public record Listeners(
             ChangeBatchListener changes, TermListener terms, ApplyListener applies, ClusterListener cluster) {
         public Listeners(ChangeBatchListener commits, TermListener terms) {
@@ -66,7 +66,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     private static final int MAX_NESTING = 3 * TxnValidator.MAX_LEVELS;
 
     /** The maximum size of the responses that wait for the end of the batch; above it, the batch ends early. */
-    private static final long MAX_ANSWER_BYTES = 4 << 20;
+    private static final long MAX_PENDING_RESULT_BYTES = 4 << 20;
 
     /**
      * The maximum size of unwritten rows; above it, the batch ends early. Only deletes of many keys produce so many
@@ -82,8 +82,8 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     private final SnapshotInstaller installer;
     private final Listeners listeners;
     private final MembershipRules rules;
-    private final List<PendingResult> answers = new ArrayList<>();
-    private long answerBytes;
+    private final List<PendingResult> pendingResults = new ArrayList<>();
+    private long pendingResultBytes;
     private ActiveState state;
     private AppliedState applied;
 
@@ -136,7 +136,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
             }
         }
         applied = new AppliedState(entry.id(), applied.membership());
-        if (answerBytes > MAX_ANSWER_BYTES || state.store().stagedBytes() > MAX_STAGED_BYTES) {
+        if (pendingResultBytes > MAX_PENDING_RESULT_BYTES || state.store().stagedBytes() > MAX_STAGED_BYTES) {
             batchApplied(results);
         }
     }
@@ -165,7 +165,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
         AppliedResult appliedResult = state.executor().execute(request, entry.id(), awaited);
         listeners.applies().applied(request, appliedResult, System.nanoTime() - startNanos);
         if (awaited) {
-            answerAfterBatch(requestId, appliedResult);
+            completeAfterBatch(requestId, appliedResult);
         }
     }
 
@@ -184,7 +184,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
                 .applies()
                 .applied(InternalRaftRequest.getDefaultInstance(), appliedResult, System.nanoTime() - startNanos);
         if (results.isAwaited(request.getID())) {
-            answerAfterBatch(request.getID(), appliedResult);
+            completeAfterBatch(request.getID(), appliedResult);
         }
     }
 
@@ -196,9 +196,9 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
         }
     }
 
-    private void answerAfterBatch(long requestId, AppliedResult appliedResult) {
-        answers.add(new PendingResult(requestId, appliedResult));
-        answerBytes += appliedResult.sizeBytes();
+    private void completeAfterBatch(long requestId, AppliedResult appliedResult) {
+        pendingResults.add(new PendingResult(requestId, appliedResult));
+        pendingResultBytes += appliedResult.sizeBytes();
     }
 
     private static long requestId(InternalRaftRequest request) {
@@ -213,7 +213,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     @Override
     public void applyMembership(Entry entry, Membership membership, ProposalResults<AppliedResult> results) {
         Failpoint.BEFORE_APPLY_ONE_CONF_CHANGE.hit();
-        state.memberships().apply(entry, membership).ifPresent(answers::add);
+        state.memberships().apply(entry, membership).ifPresent(pendingResults::add);
         applied = new AppliedState(entry.id(), membership);
         batchApplied(results);
         listeners.cluster().clusterChanged(state.memberships().cluster());
@@ -232,9 +232,10 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
         Failpoint.AFTER_COMMIT.hit();
         state.leases().completeRevokes();
         state.v2().published();
-        answers.forEach(pendingResult -> results.complete(pendingResult.requestId(), pendingResult.appliedResult()));
-        answers.clear();
-        answerBytes = 0;
+        pendingResults.forEach(
+                pendingResult -> results.complete(pendingResult.requestId(), pendingResult.appliedResult()));
+        pendingResults.clear();
+        pendingResultBytes = 0;
         if (!batch.events().isEmpty()) {
             listeners.changes().published(batch);
         }

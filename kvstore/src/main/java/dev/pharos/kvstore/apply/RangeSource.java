@@ -6,7 +6,7 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 
-/** A state of the store that answers range queries: a published view, or an open transaction. */
+/** A state of the store that serves range queries: a published view, or an open transaction. */
 public interface RangeSource {
     long revision();
 

@@ -16,7 +16,7 @@ public interface SnapshotInstaller {
      * Installs a snapshot. Returns when the new state is durable and visible to all readers. Called on the apply thread
      * between batches, or on the starting thread.
      *
-     * @param present up to where the replaced state was applied; the snapshot is newer
+     * @param present the applied position of the replaced state; the snapshot is newer
      * @return the new state, exactly at the snapshot's position
      * @throws RuntimeException if the installation fails; the old state is unchanged, and the member must stop
      */

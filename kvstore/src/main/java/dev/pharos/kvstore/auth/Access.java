@@ -3,7 +3,7 @@ package dev.pharos.kvstore.auth;
 import dev.pharos.wire.proto.authpb.Permission;
 import java.util.Locale;
 
-/** What a request does with keys. Neither implies the other. */
+/** The kind of access to keys. Neither kind implies the other. */
 public enum Access {
     READ(Permission.Type.READ),
     WRITE(Permission.Type.WRITE);

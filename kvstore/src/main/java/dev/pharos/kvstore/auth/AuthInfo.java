@@ -9,6 +9,8 @@ package dev.pharos.kvstore.auth;
 public record AuthInfo(String user, long revision) {
     public static final AuthInfo ANONYMOUS = new AuthInfo("", 0);
 
-    /** For what a member does by itself. The user root always exists, and this revision is never outdated. */
+    /**
+     * The identity for a member's internal requests. The user root always exists, and this revision is never outdated.
+     */
     public static final AuthInfo SYSTEM = new AuthInfo(AuthState.ROOT, Long.MAX_VALUE);
 }

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * The users and roles of the cluster (etcd: AuthStore). Changed on the apply thread, read on any thread. A change that
  * throws a {@link RequestRejectedException} has changed nothing.
  *
- * <p>Members of etcd apply the same entries, so the order of the checks, the auth revisions and the rows must be
- * exactly theirs.
+ * <p>Members of etcd apply the same entries, so the order of the checks, the auth revisions and the rows must match
+ * etcd's exactly.
  */
 public final class AuthStore {
     /** Stores the changes. They become durable together with the log entry that made them. */
@@ -145,8 +145,8 @@ public final class AuthStore {
     }
 
     /**
-     * Grants a permission, or changes the type of an existing one. Like etcd, it only looks at the first permission
-     * with the same key: a later one with the same range stays beside the new one.
+     * Grants a permission, or changes the type of an existing one. Like etcd, it only examines the first permission
+     * with the same key. A later permission with the same range is kept in addition to the new one.
      */
     public void grantPermission(String role, Permission permission) {
         rejectIf(

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the permissions for one request. Each method throws a {@link RequestRejectedException} whose advice names what
- * is missing. As a {@link Rpc.Footprint}, it requires the permission for everything that it is told
- * of. While authentication is disabled, everything is allowed. Used by one thread.
+ * is missing. As a {@link Rpc.Footprint}, it requires the permission for every access that is reported to it. While
+ * authentication is disabled, everything is allowed. Used by one thread.
  */
 public final class Authorizer implements Rpc.Footprint {
     private final AuthState state;
@@ -61,7 +61,7 @@ public final class Authorizer implements Rpc.Footprint {
         }
     }
 
-    /** Requires a user that exists. A certificate, or a token that etcd has signed, may outlast its user. */
+    /** Requires a user that exists. A certificate, or a token that etcd has signed, may outlive its user. */
     public void requireExistingUser() {
         requireUser();
         if (state.isEnabled() && state.findUser(user()).isEmpty()) {

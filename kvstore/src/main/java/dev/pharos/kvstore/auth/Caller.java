@@ -5,7 +5,7 @@ package dev.pharos.kvstore.auth;
 public interface Caller {
     Caller ANONYMOUS = state -> AuthInfo.ANONYMOUS;
 
-    /** Returns a caller that has proved to be this user, and doesn't have to do so again. */
+    /** Returns a caller that is already authenticated as this user and is never verified again. */
     static Caller named(String user) {
         return state -> new AuthInfo(user, state.revision());
     }

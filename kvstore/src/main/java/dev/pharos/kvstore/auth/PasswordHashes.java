@@ -40,7 +40,7 @@ public final class PasswordHashes {
         }
     }
 
-    /** Returns a copy of the part of a password that counts. */
+    /** Returns a copy of the part of a password that bcrypt uses. */
     public static ByteString truncate(ByteString password) {
         return ByteString.copyFrom(password.asReadOnlyByteBuffer(), Math.min(MAX_PASSWORD_BYTES, password.size()));
     }

@@ -6,7 +6,7 @@ import dev.pharos.wire.internal.Tenant;
  * The client that has caused a write. It accompanies the write from the API that received it to the Raft proposal, also
  * if a service of the member makes the write on the client's behalf.
  *
- * @param caller decides about permissions
+ * @param caller determines the permissions
  * @param tenant is charged for quotas and memory
  * @param origin is recorded in the audit log
  */

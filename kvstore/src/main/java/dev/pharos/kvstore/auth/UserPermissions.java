@@ -70,9 +70,9 @@ public final class UserPermissions {
     }
 
     /**
-     * Explains a refusal. Mentions only the user's own roles, which it may read anyway.
+     * Explains why permission is denied. Mentions only the user's own roles, which the user may read anyway.
      *
-     * @param keys the keys that were requested, as text
+     * @param keys the keys that were requested, formatted for display
      */
     public String explain(Access access, String keys) {
         String grants = roles.isEmpty()

@@ -2,7 +2,7 @@
  * Users, roles and their permissions: the replicated {@link AuthStore}, and the {@link Authorizer} that checks requests
  * against it.
  *
- * <p>Tokens and certificates are the business of the server, which passes a {@link Caller}.
+ * <p>The server handles tokens and certificates, and passes a {@link Caller}.
  *
  * <p>Threads: the apply thread changes the store. Any thread reads its immutable states.
  */

@@ -26,7 +26,7 @@ public final class Backend implements RowReader, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Backend.class.getName());
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
-    private final Path folder;
+    private final Path directory;
     private final RocksOptions rocksOptions;
     private final RocksDatabase database;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
@@ -34,8 +34,8 @@ public final class Backend implements RowReader, AutoCloseable {
     private final CompactRangeOptions compactionOptions = new CompactRangeOptions().setExclusiveManualCompaction(false);
     private final RocksRowReader rows;
 
-    private Backend(Path folder, RocksOptions rocksOptions, RocksDatabase database) {
-        this.folder = folder;
+    private Backend(Path directory, RocksOptions rocksOptions, RocksDatabase database) {
+        this.directory = directory;
         this.rocksOptions = rocksOptions;
         this.database = database;
         this.rows = new RocksRowReader(database, newest);
@@ -45,11 +45,11 @@ public final class Backend implements RowReader, AutoCloseable {
      * Opens the store, and creates it if the directory is empty or missing. Fails if the directory contains something
      * else.
      */
-    public static Backend open(Path folder, BackendOptions options) {
+    public static Backend open(Path directory, BackendOptions options) {
         loadNativeLibrary();
         RocksOptions rocksOptions = new RocksOptions(options);
         try {
-            return new Backend(folder, rocksOptions, RocksDatabase.open(folder, rocksOptions));
+            return new Backend(directory, rocksOptions, RocksDatabase.open(directory, rocksOptions));
         } catch (BackendException rejected) {
             rocksOptions.close();
             throw rejected;
@@ -61,11 +61,11 @@ public final class Backend implements RowReader, AutoCloseable {
      *
      * @throws BackendException if it is damaged
      */
-    public static <T> T readVerified(Path folder, Function<RowReader, T> reading) {
+    public static <T> T readVerified(Path directory, Function<RowReader, T> reading) {
         loadNativeLibrary();
         try (RocksOptions options = new RocksOptions(BackendOptions.defaults());
                 ReadOptions read = new ReadOptions()) {
-            RocksDatabase database = RocksDatabase.openVerified(folder, options);
+            RocksDatabase database = RocksDatabase.openVerified(directory, options);
             try {
                 return reading.apply(new RocksRowReader(database, read));
             } finally {
@@ -83,8 +83,8 @@ public final class Backend implements RowReader, AutoCloseable {
         }
     }
 
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     @Override
@@ -114,7 +114,8 @@ public final class Backend implements RowReader, AutoCloseable {
         try {
             batch.write(rocksBatch -> database.rocks().write(writeOptions, rocksBatch));
         } catch (RocksDBException failed) {
-            throw new BackendException("writing to the store in " + folder + " failed: " + failed.getMessage(), failed);
+            throw new BackendException(
+                    "writing to the store in " + directory + " failed: " + failed.getMessage(), failed);
         } finally {
             database.counter().release();
         }
@@ -122,7 +123,7 @@ public final class Backend implements RowReader, AutoCloseable {
 
     /** Creates a bulk loader for a large number of rows with new keys. */
     public SstBulkLoader newBulkLoader(ColumnFamily family) {
-        return new SstBulkLoader(folder, database, rocksOptions, family);
+        return new SstBulkLoader(directory, database, rocksOptions, family);
     }
 
     /** Flushes everything that was written, and returns when it is on disk. */
@@ -131,7 +132,8 @@ public final class Backend implements RowReader, AutoCloseable {
         try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
             database.rocks().flush(waiting, database.handles());
         } catch (RocksDBException failed) {
-            throw new BackendException("flushing the store in " + folder + " failed: " + failed.getMessage(), failed);
+            throw new BackendException(
+                    "flushing the store in " + directory + " failed: " + failed.getMessage(), failed);
         } finally {
             database.counter().release();
         }
@@ -151,7 +153,7 @@ public final class Backend implements RowReader, AutoCloseable {
         } catch (RocksDBException failed) {
             if (!compactionOptions.canceled()) {
                 throw new BackendException(
-                        "rewriting the store in " + folder + " failed: " + failed.getMessage(), failed);
+                        "rewriting the store in " + directory + " failed: " + failed.getMessage(), failed);
             }
         } finally {
             database.counter().release();
@@ -191,7 +193,7 @@ public final class Backend implements RowReader, AutoCloseable {
         }
         compactionOptions.setCanceled(true);
         if (!database.counter().awaitEmpty(CLOSE_TIMEOUT)) {
-            LOG.log(System.Logger.Level.WARNING, "cannot close the store in {0}: reads are still running", folder);
+            LOG.log(System.Logger.Level.WARNING, "cannot close the store in {0}: reads are still running", directory);
             return;
         }
         database.close();

@@ -51,11 +51,11 @@ final class RocksDatabase {
         }
     }
 
-    static RocksDatabase open(Path folder, RocksOptions rocksOptions) {
-        requireStoreOrEmpty(folder);
-        RocksDatabase opened = open(folder, rocksOptions, RocksDB::open);
+    static RocksDatabase open(Path directory, RocksOptions rocksOptions) {
+        requireStoreOrEmpty(directory);
+        RocksDatabase opened = open(directory, rocksOptions, RocksDB::open);
         try {
-            opened.checkFormat(folder, true);
+            opened.checkFormat(directory, true);
         } catch (BackendException rejected) {
             opened.close();
             throw rejected;
@@ -64,28 +64,28 @@ final class RocksDatabase {
     }
 
     /** Opens a store without changing its files, and reads all of them. */
-    static RocksDatabase openVerified(Path folder, RocksOptions rocksOptions) {
-        RocksDatabase opened = open(folder, rocksOptions, RocksDB::openReadOnly);
+    static RocksDatabase openVerified(Path directory, RocksOptions rocksOptions) {
+        RocksDatabase opened = open(directory, rocksOptions, RocksDB::openReadOnly);
         try {
-            opened.checkFormat(folder, false);
+            opened.checkFormat(directory, false);
             opened.rocks.verifyChecksum();
             return opened;
         } catch (RocksDBException | BackendException damage) {
             opened.close();
-            throw new BackendException("cannot verify the store in " + folder + ": " + damage.getMessage(), damage);
+            throw new BackendException("cannot verify the store in " + directory + ": " + damage.getMessage(), damage);
         }
     }
 
     private interface Opener {
         RocksDB open(
                 DBOptions options,
-                String folder,
+                String directory,
                 List<ColumnFamilyDescriptor> families,
                 List<ColumnFamilyHandle> handles)
                 throws RocksDBException;
     }
 
-    private static RocksDatabase open(Path folder, RocksOptions rocksOptions, Opener opener) {
+    private static RocksDatabase open(Path directory, RocksOptions rocksOptions, Opener opener) {
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(new ColumnFamilyDescriptor(DEFAULT_FAMILY, rocksOptions.smallFamily()));
         for (ColumnFamily family : ColumnFamily.values()) {
@@ -94,9 +94,9 @@ final class RocksDatabase {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
             return new RocksDatabase(
-                    opener.open(rocksOptions.database(), folder.toString(), descriptors, handles), handles);
+                    opener.open(rocksOptions.database(), directory.toString(), descriptors, handles), handles);
         } catch (RocksDBException failed) {
-            throw new BackendException("cannot open the store in " + folder + ": " + failed.getMessage(), failed);
+            throw new BackendException("cannot open the store in " + directory + ": " + failed.getMessage(), failed);
         }
     }
 
@@ -131,58 +131,59 @@ final class RocksDatabase {
         rocks.close();
     }
 
-    private static void requireStoreOrEmpty(Path folder) {
+    private static void requireStoreOrEmpty(Path directory) {
         try {
-            Files.createDirectories(folder);
-            if (!Files.exists(folder.resolve("CURRENT"))) {
-                requireOnlyRocksFiles(folder);
+            Files.createDirectories(directory);
+            if (!Files.exists(directory.resolve("CURRENT"))) {
+                requireOnlyRocksFiles(directory);
                 return;
             }
         } catch (IOException failed) {
-            throw new BackendException("cannot use the directory " + folder + ": " + failed.getMessage(), failed);
+            throw new BackendException("cannot use the directory " + directory + ": " + failed.getMessage(), failed);
         }
         try (Options options = new Options()) {
-            for (byte[] name : RocksDB.listColumnFamilies(options, folder.toString())) {
+            for (byte[] name : RocksDB.listColumnFamilies(options, directory.toString())) {
                 String text = new String(name, UTF_8);
                 if (!text.equals(new String(DEFAULT_FAMILY, UTF_8))
                         && ColumnFamily.named(text).isEmpty()) {
-                    throw new BackendException("the store in " + folder + " has the unknown column family \"" + text
+                    throw new BackendException("the store in " + directory + " has the unknown column family \"" + text
                             + "\": it was written by another application or by a later version of Pharos");
                 }
             }
         } catch (RocksDBException failed) {
-            throw new BackendException("cannot read the store in " + folder + ": " + failed.getMessage(), failed);
+            throw new BackendException("cannot read the store in " + directory + ": " + failed.getMessage(), failed);
         }
     }
 
     /** If a process dies while it creates the store, RocksDB leaves some files, but no {@code CURRENT}. */
-    private static void requireOnlyRocksFiles(Path folder) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+    private static void requireOnlyRocksFiles(Path directory) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 String name = String.valueOf(file.getFileName());
                 if (!name.matches("LOCK|LOG.*|IDENTITY|MANIFEST-\\d+|OPTIONS-\\d+.*|\\d+\\.(log|dbtmp)")) {
-                    throw new BackendException("the directory " + folder + " is not a store: it contains the unexpected file " + name);
+                    throw new BackendException(
+                            "the directory " + directory + " is not a store: it contains the unexpected file " + name);
                 }
             }
         }
     }
 
-    private void checkFormat(Path folder, boolean mayWrite) {
+    private void checkFormat(Path directory, boolean mayWrite) {
         try {
             byte[] found = rocks.get(handle(ColumnFamily.META), FORMAT_KEY);
             if (found == null) {
                 if (mayWrite) {
-                    writeFormat(folder);
+                    writeFormat(directory);
                 }
                 return;
             }
             String format = new String(found, UTF_8);
             if (!format.equals(FORMAT_NAME + FORMAT)) {
-                throw new BackendException("the store in " + folder + " has the format \"" + format
+                throw new BackendException("the store in " + directory + " has the format \"" + format
                         + "\", but this version of Pharos supports only \"" + FORMAT_NAME + FORMAT + "\"");
             }
         } catch (RocksDBException failed) {
-            throw new BackendException("cannot read the store in " + folder + ": " + failed.getMessage(), failed);
+            throw new BackendException("cannot read the store in " + directory + ": " + failed.getMessage(), failed);
         }
     }
 
@@ -190,12 +191,13 @@ final class RocksDatabase {
      * The format row is written with the first flush. So a store that was never flushed has neither this row nor any
      * other.
      */
-    private void writeFormat(Path folder) throws RocksDBException {
+    private void writeFormat(Path directory) throws RocksDBException {
         for (ColumnFamilyHandle handle : handles) {
             try (RocksIterator rows = rocks.newIterator(handle)) {
                 rows.seekToFirst();
                 if (rows.isValid()) {
-                    throw new BackendException("the store in " + folder + " is damaged: it contains data but no format version");
+                    throw new BackendException(
+                            "the store in " + directory + " is damaged: it contains data but no format version");
                 }
             }
         }
@@ -227,7 +229,7 @@ final class RocksDatabase {
             return (users.get() & ~CLOSED) == 0;
         }
 
-        /** Rejects new users from now on. Returns false if that was already so. */
+        /** Rejects new users from now on. Returns false if the counter was already closed. */
         boolean close() {
             return users.getAndUpdate(count -> count | CLOSED) >= 0;
         }

@@ -28,7 +28,7 @@ final class RocksOptions implements AutoCloseable {
     private static final long INFO_LOG_BYTES = 1 << 20;
     private static final int WRITE_BUFFERS = 4;
 
-    /** After each range deletion, the next read sorts all that are not flushed yet. */
+    /** After each range deletion, the next read sorts all unflushed range deletions. */
     private static final int MAX_RANGE_DELETIONS = 2000;
 
     private final Deque<RocksObject> resources = new ArrayDeque<>();
@@ -78,8 +78,8 @@ final class RocksOptions implements AutoCloseable {
     }
 
     /**
-     * The rows of v2 may be so short that a file has millions. Its whole filter would not stay in one shard of the
-     * cache, and each lookup would read it again.
+     * The v2 rows may be so short that a file contains millions of them. An unpartitioned filter would not stay in one
+     * shard of the cache, and each lookup would read it again.
      */
     private BlockBasedTableConfig partitionedTable() {
         return table().setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);

@@ -18,7 +18,7 @@ import org.rocksdb.SstFileWriter;
 public final class SstBulkLoader implements AutoCloseable {
     private static final long BYTES_PER_FILE = 64 << 20;
 
-    private final Path folder;
+    private final Path directory;
     private final RocksDatabase database;
     private final ColumnFamily family;
     private final EnvOptions environment;
@@ -29,9 +29,9 @@ public final class SstBulkLoader implements AutoCloseable {
     /** The size of the current file; 0 if there is none. */
     private long bytes;
 
-    SstBulkLoader(Path folder, RocksDatabase database, RocksOptions rocksOptions, ColumnFamily family) {
+    SstBulkLoader(Path directory, RocksDatabase database, RocksOptions rocksOptions, ColumnFamily family) {
         database.counter().acquire();
-        this.folder = folder;
+        this.directory = directory;
         this.database = database;
         this.family = family;
         this.environment = new EnvOptions(rocksOptions.database());
@@ -44,7 +44,8 @@ public final class SstBulkLoader implements AutoCloseable {
         byte[] value = RowBatch.concat(head, tail);
         try {
             if (bytes == 0) {
-                files.add(folder.resolve(family.storedName() + "-" + files.size() + ".new")
+                files.add(directory
+                        .resolve(family.storedName() + "-" + files.size() + ".new")
                         .toString());
                 writer.open(files.get(files.size() - 1));
             }
@@ -79,7 +80,7 @@ public final class SstBulkLoader implements AutoCloseable {
 
     private BackendException failure(RocksDBException reason) {
         return new BackendException(
-                "writing SST files of the column family " + family.storedName() + " in " + folder + " failed: "
+                "writing SST files of the column family " + family.storedName() + " in " + directory + " failed: "
                         + reason.getMessage(),
                 reason);
     }

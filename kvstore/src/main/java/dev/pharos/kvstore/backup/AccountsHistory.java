@@ -20,15 +20,16 @@ public final class AccountsHistory {
     private static final long MERGE_MILLIS = 1000;
 
     /**
-     * The state that began after a revision of the keys, at a time.
+     * A new auth state, with the store's revision and the time at which it took effect.
      *
-     * @param follows the version that lasted until then; {@link Long#MAX_VALUE} if that is unknown, as after a restart
+     * @param follows the version that this change replaced; {@link Long#MAX_VALUE} if that is unknown, as after a
+     *     restart
      */
     record Change(AuthState state, long revision, long millis, long follows) {}
 
     private final Deque<Change> changes = new ArrayDeque<>();
 
-    /** Owned by the apply thread, like the revision. */
+    /** This field and the next are owned by the apply thread. */
     private long newestVersion = Long.MAX_VALUE;
 
     private long newestRevision;
@@ -36,7 +37,7 @@ public final class AccountsHistory {
     /** To be called on the apply thread after each command. */
     public void onApplied(AuthState state, long revision) {
         if (version(state) != newestVersion) {
-            // No command changes both. If both differ, a snapshot was installed.
+            // No command changes both the auth version and the revision. If both differ, a snapshot was installed.
             long follows = revision == newestRevision ? newestVersion : Long.MAX_VALUE;
             add(new Change(state, revision, System.currentTimeMillis(), follows));
             newestVersion = version(state);
@@ -76,7 +77,7 @@ public final class AccountsHistory {
                 Arrays.equals(settings.apply("authEnabled".getBytes(UTF_8)), new byte[] {1}));
     }
 
-    /** Enabling authentication is the one change that keeps the revision. */
+    /** Enabling authentication is the one change that does not increase the auth revision. */
     private static long version(long revision, boolean isEnabled) {
         return 2 * Math.max(AuthState.FIRST_REVISION, revision) + (isEnabled ? 1 : 0);
     }

@@ -147,7 +147,7 @@ public final class Backup implements AutoCloseable {
         rows.close();
     }
 
-    /** A column family as etcd's bucket. All but the history have the same rows. */
+    /** A column family as etcd's bucket. The rows are identical, except for the history. */
     private record FamilyBucket(String name, RowReader source, ColumnFamily family) implements BucketRows {
         @Override
         public BucketCursor rows() {
@@ -244,7 +244,7 @@ public final class Backup implements AutoCloseable {
             return new InMemoryBucket("meta", content);
         }
 
-        /** etcd has the storage version since 3.6. Members of earlier versions would not raise it after an upgrade. */
+        /** etcd added the storage version in 3.6. Members of earlier versions would not raise it after an upgrade. */
         private static boolean hasStorageVersion(String clusterVersion) {
             String[] parts = clusterVersion.split("\\.", -1);
             int major = Integer.parseInt(parts[0]);

@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** Reads what a continuous backup ships: the changes after a position. One thread. */
+/** Reads the changes after a position, for a continuous backup. Not thread-safe. */
 public final class BackupFeed {
     private static final int PAGE_BYTES = 1 << 20;
 
@@ -60,11 +60,11 @@ public final class BackupFeed {
     }
 
     /**
-     * Returns a page of changes. It ends where the users or roles changed, and then has the time of that. It may also
-     * end within a revision, because one can delete millions of keys.
+     * Returns a page of changes. The page ends at a change of the users or roles, and then carries the time of that
+     * change. It may also end within a revision, because one revision can delete millions of keys.
      */
     public Changes.Builder readAfter(BackupPosition from) {
-        Optional<String> otherHistory = findOtherHistory(from);
+        Optional<String> otherHistory = findDivergence(from);
         if (otherHistory.isPresent()) {
             return start().setDiscontinuity(otherHistory.get()).setOtherHistory(true);
         }
@@ -98,7 +98,7 @@ public final class BackupFeed {
         return changes.setTo(present);
     }
 
-    /** Adds the records up to a revision. Returns the first of them for which the page has no room. */
+    /** Adds the records up to a revision. Returns the first record that does not fit into the page. */
     private Optional<SubRevision> addRecords(Changes.Builder changes, long through) {
         long bytes = 0;
         try (BackendCursor history = rows.scan(ColumnFamily.HISTORY, HistoryRow.key(through + 1, 0))) {
@@ -116,7 +116,7 @@ public final class BackupFeed {
         return Optional.empty();
     }
 
-    private Optional<String> findOtherHistory(BackupPosition from) {
+    private Optional<String> findDivergence(BackupPosition from) {
         if (from.getClusterId() != present.getClusterId()) {
             return Optional.of("the cluster ID has changed");
         }

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
  * Decides what an undo does with each key, for {@code pharos undo} and the console.
  *
  * <p>An undo reverts a <i>change</i>: one revision, several, or everything after a moment. Each key of the change gets
- * the state that it had before the change, and all other keys stay. A key that already has that state needs no step,
- * so the plan of an interrupted undo contains just the rest.
+ * the state that it had before the change, and all other keys stay unchanged. A key that already has that state needs
+ * no step, so the plan of an interrupted undo contains only the remaining steps.
  *
  * @param before the pairs just before the change, in the order of their keys
  * @param now the present pairs, in the order of their keys
@@ -86,7 +86,7 @@ public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change
         return pair.getCreateRevision() != 0;
     }
 
-    /** Passes on the steps. Each call reads both states again, and keeps no values in memory. */
+    /** Passes each step to the consumer. Each call reads both states again, and keeps no values in memory. */
     public void forEach(Consumer<Step> steps) {
         SortedSet<ByteString> inNeitherState = new TreeSet<>(KEY_ORDER);
         inNeitherState.addAll(change.deletedKeys());

@@ -33,7 +33,7 @@ public record DowngradeTarget(String target) {
     /**
      * Parses the JSON of {@link #toJson} or of etcd.
      *
-     * @throws IllegalArgumentException if the text is malformed
+     * @throws IllegalArgumentException if the JSON is malformed
      */
     public static DowngradeTarget fromJson(String text) {
         try {

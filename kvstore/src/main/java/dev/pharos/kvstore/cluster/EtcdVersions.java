@@ -18,7 +18,7 @@ public final class EtcdVersions {
     /** The storage version of data without a version field, which all earlier releases write. */
     private static final String STORAGE_WITHOUT_VERSION = "3.5.0";
 
-    /** From this release on, a member of etcd ends its process when it applies a write of the v2 API. */
+    /** From this release on, an etcd member crashes when it applies a write of the v2 API. */
     public static final String FIRST_WITHOUT_V2 = "3.6.0";
 
     /** The lowest cluster version in which this server can be a member. */
@@ -36,7 +36,7 @@ public final class EtcdVersions {
                 && Integer.parseInt(wanted.group(2)) == Integer.parseInt(present.group(2)) - 1;
     }
 
-    /** Returns whether a text is a version: {@code X.Y} or {@code X.Y.Z}. */
+    /** Returns whether a string is a version: {@code X.Y} or {@code X.Y.Z}. */
     public static boolean isWellFormed(String text) {
         return FORM.matcher(text).matches();
     }
@@ -50,7 +50,7 @@ public final class EtcdVersions {
         return major < 0 || (major == 0 && minor < 0);
     }
 
-    /** Returns whether a text is a cluster version above {@link #CLUSTER}. */
+    /** Returns whether a string is a cluster version above {@link #CLUSTER}. */
     public static boolean isTooNew(String version) {
         return isWellFormed(version) && isBelow(CLUSTER, version);
     }
@@ -59,11 +59,15 @@ public final class EtcdVersions {
     public static Optional<String> findJoinObstacle(String clusterVersion) {
         String problem = "the cluster version is " + minor(clusterVersion);
         if (isTooNew(clusterVersion)) {
-            return Optional.of(problem + ", but Pharos supports at most " + minor(CLUSTER) + "; run `etcdctl downgrade enable "
-                    + minor(CLUSTER) + "`, and wait until /version of each etcd member shows \"etcdcluster\":\"" + CLUSTER
-                    + "\"");
+            return Optional.of(
+                    problem + ", but Pharos supports at most " + minor(CLUSTER) + "; run `etcdctl downgrade enable "
+                            + minor(CLUSTER) + "`, and wait until /version of each etcd member shows \"etcdcluster\":\""
+                            + CLUSTER
+                            + "\"");
         }
-        return isBelow(clusterVersion, LOWEST_CLUSTER) ? Optional.of(problem + ", which is too old for Pharos; upgrade the cluster first") : Optional.empty();
+        return isBelow(clusterVersion, LOWEST_CLUSTER)
+                ? Optional.of(problem + ", which is too old for Pharos; upgrade the cluster first")
+                : Optional.empty();
     }
 
     /** Returns the cluster version ({@code X.Y.0}) for a lowest member release, which may be a pre-release. */

@@ -45,7 +45,7 @@ public final class MemberJson {
     /**
      * Parses the JSON of {@link #write} or of etcd.
      *
-     * @throws IllegalArgumentException if the text is malformed
+     * @throws IllegalArgumentException if the JSON is malformed
      */
     public static ClusterMember read(String text) {
         try {

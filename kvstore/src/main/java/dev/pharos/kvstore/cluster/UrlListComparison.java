@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /**
  * Compares two URL lists, one of which may contain host names and the other IP addresses. Host names are only resolved
- * if the texts differ. Names that can't be resolved are retried until the timeout, which starts with the creation of
+ * if the strings differ. Names that can't be resolved are retried until the timeout, which starts with the creation of
  * this object; after that, each further name is tried once. Not thread-safe.
  */
 public final class UrlListComparison {

@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster membership as JSON of etcd's v2 store. etcd up to 3.6 expects it beside the database of a snapshot:
- * versions up to 3.5 read the members from it, and 3.6 still requires it. Watchers and statistics of the v2 store are
- * left out, because the receivers keep their own.
+ * The cluster membership as JSON of etcd's v2 store. etcd up to 3.6 expects it in addition to the database of a
+ * snapshot: versions up to 3.5 read the members from it, and 3.6 still requires it. Watchers and statistics of the v2
+ * store are left out, because the receivers keep their own.
  */
 public final class V2MembershipJson {
     private static final String MEMBERS = "/0/members";

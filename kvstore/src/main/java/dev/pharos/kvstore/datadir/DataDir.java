@@ -50,7 +50,7 @@ public final class DataDir {
     private static final int MAX_FOREIGN_NAMES = 5;
 
     /**
-     * Not foreign: files of the file system and of scripts that start a server: logs, process ids, options.
+     * Files that are not foreign: those of the file system and of startup scripts (logs, process ids, options).
      * Generated certificates ({@code fixtures}) are written before the member, and former members are kept as
      * {@code member.SUFFIX}.
      */
@@ -140,7 +140,7 @@ public final class DataDir {
     }
 
     /**
-     * Checks that a new member doesn't start in a directory with files of another program. Changes nothing.
+     * Checks that a new member doesn't start in a directory with files of another application. Changes nothing.
      *
      * @throws UnusableDataDirException if there are such files; the message names them
      */
@@ -193,8 +193,8 @@ public final class DataDir {
     }
 
     /**
-     * Returns the restored backup from which this member was created, whether it is imported or not, until the member
-     * has seen another one. Changes nothing.
+     * Returns the restored backup from which this member was created, whether or not it has been imported. Empty once
+     * the log has grown beyond the restored state. Changes nothing.
      */
     public Optional<RestoredFromBackup> restored() {
         return new DataDirInspector(this).restored();
@@ -219,7 +219,7 @@ public final class DataDir {
             if (content instanceof RestoredFromBackup restored) {
                 RestoredBackupImport.run(this, restored, options);
             }
-            // Only now: a backup that is refused stays as it was.
+            // Only after the import, so that a rejected backup stays unchanged.
             markFormat();
             stores().removeOthers();
             return lock;
@@ -251,14 +251,14 @@ public final class DataDir {
         }
     }
 
-    /** Returns where the files of a member are built that is to take the place of this one. */
+    /** Returns the staging directory in which a replacement for this member is built. */
     public DataDir draft() {
         return at(root.resolve("member.draft"), Optional.empty());
     }
 
     /**
-     * Puts the draft in the place of the member, whose files stay in another directory. Their move commits it: after an
-     * interruption, either nothing has changed, or {@link #completeReplacement} does the rest.
+     * Replaces the member with the draft, and keeps the old files in {@code former}. Moving the old files is the commit
+     * point: after an interruption, either nothing has changed, or {@link #completeReplacement} finishes the work.
      */
     public void replaceMember(Path former) throws IOException {
         DurableFiles.replace(draft().root.resolve(REPLACES), former.getFileName() + "\n");
@@ -282,7 +282,7 @@ public final class DataDir {
         if (!isBeingReplaced()) {
             return;
         }
-        // Not the lock of the draft, which the one who has built it may still hold.
+        // Uses a separate lock, because the builder of the draft may still hold the draft's lock.
         DiskLock lock = FileSystemDisk.at(draft.root.resolve("completion")).lock();
         try {
             takeLogOf(draft, root.resolve(Files.readString(note).strip()));
@@ -294,8 +294,8 @@ public final class DataDir {
     }
 
     /**
-     * If the log is in a directory of its own, moves its segments to a former member's, and those of a draft into it.
-     * The directory itself stays, because it may be a mount point. Can be repeated after an interruption.
+     * If the log is in a separate directory, moves its segments to the former member and replaces them with the
+     * draft's. The directory itself stays, because it may be a mount point. Can be repeated after an interruption.
      */
     private void takeLogOf(DataDir draft, Path formerMember) throws IOException {
         if (log.equals(defaultLog()) || !Files.exists(draft.log)) {
@@ -329,7 +329,7 @@ public final class DataDir {
         return member().resolve("lease-wait");
     }
 
-    /** Returns whether a disk needs an operator: with less than a gigabyte free, or a quarter of a small one. */
+    /** Returns whether less than 1 GiB is free, or less than a quarter of a disk smaller than 4 GiB. */
     public static boolean isNearlyFull(long freeBytes, long totalBytes) {
         return freeBytes < Math.min(1L << 30, totalBytes / 4);
     }
@@ -347,12 +347,12 @@ public final class DataDir {
                 : root().toFile();
     }
 
-    /** The file in which this member notes when it last sent a backup. */
+    /** The file in which this member records when it last sent a backup. */
     public Path lastBackup() {
         return member().resolve("last-backup");
     }
 
-    /** The file in which the console notes when this member applied which revision. */
+    /** The file in which the console records when this member applied which revision. */
     public Path timeline() {
         return member().resolve("timeline");
     }
@@ -368,7 +368,7 @@ public final class DataDir {
         /** Returns the directory of the store to use, which may not exist yet. */
         Path current() {
             return all().stream()
-                    .filter(folder -> OF_SNAPSHOT.matcher(name(folder)).matches())
+                    .filter(directory -> OF_SNAPSHOT.matcher(name(directory)).matches())
                     .max(Comparator.comparing(StoreDirectories::name))
                     .orElse(member.resolve(FIRST));
         }
@@ -384,9 +384,9 @@ public final class DataDir {
         /** Deletes all other stores. None of them may be open. */
         void removeOthers() {
             Path current = current();
-            for (Path folder : all()) {
-                if (!folder.equals(current)) {
-                    DurableDirectories.remove(folder);
+            for (Path directory : all()) {
+                if (!directory.equals(current)) {
+                    DurableDirectories.remove(directory);
                 }
             }
         }
@@ -425,28 +425,28 @@ public final class DataDir {
 
         private DirectoryPermissionCheck() {}
 
-        static void warnIfOpen(Path folder) {
+        static void warnIfOpen(Path directory) {
             try {
-                if (!Files.isDirectory(folder)) {
+                if (!Files.isDirectory(directory)) {
                     return;
                 }
-                Set<PosixFilePermission> found = Files.getPosixFilePermissions(folder);
+                Set<PosixFilePermission> found = Files.getPosixFilePermissions(directory);
                 if (found.stream().anyMatch(OTHERS::contains)) {
                     LOG.log(
                             System.Logger.Level.WARNING,
                             "the directory {0} has the permissions {1};"
                                     + " rwx------ is recommended to deny access to other users",
-                            folder,
+                            directory,
                             PosixFilePermissions.toString(found));
                 }
             } catch (IOException | UnsupportedOperationException unknown) {
-                LOG.log(System.Logger.Level.DEBUG, "cannot read the permissions of {0}: {1}", folder, unknown);
+                LOG.log(System.Logger.Level.DEBUG, "cannot read the permissions of {0}: {1}", directory, unknown);
             }
         }
     }
 
     /** Locks a data directory. Waits, because the previous process may still be shutting down. */
-    private record DataDirLocker(Path folder) {
+    private record DataDirLocker(Path directory) {
         private static final System.Logger LOG = System.getLogger(DataDirLocker.class.getName());
         private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -466,7 +466,7 @@ public final class DataDir {
                         throw new UnusableDataDirException(
                                 taken.getMessage()
                                         + ": two members cannot share a data directory; stop the"
- + " other member or choose another --data-dir",
+                                        + " other member or choose another --data-dir",
                                 taken);
                     }
                     if (!hasLogged) {
@@ -483,12 +483,12 @@ public final class DataDir {
 
         private FileSystemDisk open() {
             try {
-                return FileSystemDisk.at(folder);
+                return FileSystemDisk.at(directory);
             } catch (StorageException failed) {
                 String reason =
                         failed.getCause() instanceof FileSystemException cause ? reason(cause) : failed.getMessage();
                 throw new UnusableDataDirException(
-                        "cannot create the directory " + folder + ": " + reason + "; choose another --data-dir",
+                        "cannot create the directory " + directory + ": " + reason + "; choose another --data-dir",
                         failed);
             }
         }

@@ -108,7 +108,9 @@ final class DataDirInspector {
             return "; if the log is in a separate directory, pass it with --wal-dir";
         }
         boolean found = !SegmentFinder.find(new ReadOnlyDisk(dir.defaultLog())).isEmpty();
-        return found ? "; there is a Raft log in " + dir.defaultLog() + ": start without --wal-dir" : "; check --wal-dir";
+        return found
+                ? "; there is a Raft log in " + dir.defaultLog() + ": start without --wal-dir"
+                : "; check --wal-dir";
     }
 
     /**
@@ -144,16 +146,19 @@ final class DataDirInspector {
         if (hasStore) {
             return new Broken(dir.root() + " contains both a store and the database of an etcd member, "
                     + dir.database() + ": etcd was started on the data directory of a Pharos member; to keep"
- + " the store, move the etcd database out of the data directory");
+                    + " the store, move the etcd database out of the data directory");
         }
         if (log.isUnfinished()) {
-            return new Broken("the Raft log in " + dir.log() + " contains only the initial members and no snapshot: a restore was interrupted, or etcd"
- + " was stopped during its first start; restore the backup again into a new directory");
+            return new Broken("the Raft log in " + dir.log()
+                    + " contains only the initial members and no snapshot: a restore was interrupted, or etcd"
+                    + " was stopped during its first start; restore the backup again into a new directory");
         }
         return new OfEtcd();
     }
 
-    /** Looked at first: of a later format, nothing else can be relied on. A directory without the file has format 1. */
+    /**
+     * Checked first, because a later format may differ in everything else. A directory without the file has format 1.
+     */
     private Optional<Broken> findUnknownFormat() {
         try {
             String format = Files.exists(dir.formatFile())
@@ -164,7 +169,7 @@ final class DataDirInspector {
                     : Optional.of(new Broken(dir.root() + " has the data format " + format.replaceAll("\\W", "?")
                             + ", but this version of Pharos supports formats only up to " + DataDir.FORMAT
                             + ". Nothing was changed. Start the newer version again, or, to"
- + " downgrade permanently, restore a backup with this version"));
+                            + " downgrade permanently, restore a backup with this version"));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
@@ -187,8 +192,8 @@ final class DataDirInspector {
                 MembershipChange change = MembershipChangeCodec.decode(entry);
                 members.add(MemberJson.read(new String(change.context().array(), UTF_8)));
             } catch (MalformedRecordException | IllegalArgumentException malformed) {
-                return new Broken("entry " + entry.id() + " of the Raft log in " + dir.log() + " contains no valid member: "
-                        + malformed.getMessage());
+                return new Broken("entry " + entry.id() + " of the Raft log in " + dir.log()
+                        + " contains no valid member: " + malformed.getMessage());
             }
         }
         var membership = snapshot.get().membership();

@@ -28,11 +28,11 @@ public final class DurableDirectories {
     }
 
     /** Deletes a directory with its content, if it exists. */
-    public static void remove(Path folder) {
-        if (!Files.exists(folder)) {
+    public static void remove(Path directory) {
+        if (!Files.exists(directory)) {
             return;
         }
-        try (Stream<Path> tree = Files.walk(folder)) {
+        try (Stream<Path> tree = Files.walk(directory)) {
             List<Path> deepestFirst = tree.sorted(Comparator.reverseOrder()).toList();
             for (Path path : deepestFirst) {
                 Files.delete(path);
@@ -43,9 +43,9 @@ public final class DurableDirectories {
     }
 
     /** Creates a directory and its parents, with access for the owner only. */
-    public static void createPrivate(Path folder) throws IOException {
+    public static void createPrivate(Path directory) throws IOException {
         Files.createDirectories(
-                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     /** Copies the files of a directory, without subdirectories, into another one. They are durable afterwards. */

@@ -61,12 +61,12 @@ public final class EtcdDatabaseImporter {
     private static final String CLUSTER_VERSION = "clusterVersion";
 
     private final Path database;
-    private final Path folder;
+    private final Path directory;
     private final BackendOptions options;
 
-    public EtcdDatabaseImporter(Path database, Path folder, BackendOptions options) {
+    public EtcdDatabaseImporter(Path database, Path directory, BackendOptions options) {
         this.database = database;
-        this.folder = folder;
+        this.directory = directory;
         this.options = options;
     }
 
@@ -125,7 +125,7 @@ public final class EtcdDatabaseImporter {
         });
     }
 
-    /** Returns the version that the database's cluster speaks; empty if there is none yet. */
+    /** Returns the cluster version that is stored in the database; empty if there is none yet. */
     public static String clusterVersion(BoltDatabase db) {
         return db.get("cluster", CLUSTER_VERSION.getBytes(UTF_8))
                 .map(stored -> new String(stored, UTF_8))
@@ -141,13 +141,14 @@ public final class EtcdDatabaseImporter {
         byte[] row = db.get("meta", APPLIED_INDEX.getBytes(UTF_8)).orElse(new byte[Long.BYTES]);
         long found = row.length == Long.BYTES ? ByteBuffer.wrap(row).getLong() : -1;
         if (Long.compareUnsigned(found, index) > 0) {
-            throw new IllegalArgumentException("the database is ahead of the snapshot, at index " + Long.toUnsignedString(found));
+            throw new IllegalArgumentException(
+                    "the database is ahead of the snapshot, at index " + Long.toUnsignedString(found));
         }
     }
 
     private void importWith(BiConsumer<BoltDatabase, Backend> rest) {
         try (BoltDatabase db = BoltDatabase.open(database);
-                Backend backend = Backend.open(folder, options);
+                Backend backend = Backend.open(directory, options);
                 StoreImport records = StoreImport.into(backend)) {
             SAME_ROWS.forEach((bucket, family) -> copy(db, bucket, backend, family));
             rest.accept(db, backend);
@@ -213,8 +214,8 @@ public final class EtcdDatabaseImporter {
     private void addRecords(BoltDatabase db, StoreImport records) {
         ImportProgressLog progress = new ImportProgressLog("importing " + database, fileBytes(), System::nanoTime);
         StoredBucket bucket = db.bucket("key")
-                .orElseThrow(
-                        () -> new IllegalArgumentException("the file has no bucket \"key\", so it is not an etcd database"));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("the file has no bucket \"key\", so it is not an etcd database"));
         try (BucketCursor rows = bucket.rows()) {
             while (rows.next()) {
                 byte[] value = rows.value();

@@ -20,8 +20,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The start of a log's first segment, which shows which program wrote it. Reading ends at the first command, because
- * then a member has been running.
+ * The start of a log's first segment, which shows which tool or server wrote it. Reading ends at the first command,
+ * because then a member has been running.
  */
 final class FirstSegmentSummary {
     /** More members than any cluster has, and few enough to keep in memory. */

@@ -17,18 +17,18 @@ import java.util.stream.Stream;
  * A read-only {@link Disk}. The Raft library moves damaged files aside; here it gets a {@link StorageException}
  * instead, so that a rejected directory stays unchanged. A missing directory has no files.
  */
-record ReadOnlyDisk(Path folder) implements Disk {
+record ReadOnlyDisk(Path directory) implements Disk {
     @Override
     public String location() {
-        return folder.toString();
+        return directory.toString();
     }
 
     @Override
     public List<String> list() {
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName()))
                     .sorted()
                     .toList();
@@ -39,7 +39,7 @@ record ReadOnlyDisk(Path folder) implements Disk {
 
     @Override
     public DiskFile open(String name) {
-        Path path = folder.resolve(name);
+        Path path = directory.resolve(name);
         try {
             return new ReadOnlyFile(path, FileChannel.open(path, StandardOpenOption.READ));
         } catch (IOException failed) {
@@ -54,7 +54,7 @@ record ReadOnlyDisk(Path folder) implements Disk {
 
     @Override
     public void rename(String from, String to) {
-        throw StorageException.of(folder.resolve(from) + " is damaged");
+        throw StorageException.of(directory.resolve(from) + " is damaged");
     }
 
     @Override
@@ -76,7 +76,7 @@ record ReadOnlyDisk(Path folder) implements Disk {
     }
 
     private StorageException readOnly(String name) {
-        return StorageException.of(folder.resolve(name) + " is opened read-only");
+        return StorageException.of(directory.resolve(name) + " is opened read-only");
     }
 
     private record ReadOnlyFile(Path path, FileChannel channel) implements DiskFile {

@@ -58,10 +58,10 @@ public final class SnapshotImport {
             DurableDirectories.remove(dir.unfinishedStore());
             importDatabase(snapshot, database, check);
             progress.accept(Step.STORE_FILLED);
-            Path folder = dir.storeOfSnapshot(snapshot.at().index());
-            DurableDirectories.move(dir.unfinishedStore(), folder);
+            Path directory = dir.storeOfSnapshot(snapshot.at().index());
+            DurableDirectories.move(dir.unfinishedStore(), directory);
             progress.accept(Step.STORE_IN_PLACE);
-            return folder;
+            return directory;
         } catch (UncheckedIOException failed) {
             throw failure(snapshot.at(), database, failed);
         }
@@ -71,7 +71,7 @@ public final class SnapshotImport {
         try {
             new EtcdDatabaseImporter(database, dir.unfinishedStore(), options).run(snapshot, check);
         } catch (RuntimeException damage) {
-            // No exception does any harm here, because the new store isn't used yet.
+            // Any exception is safe to handle here, because the new store isn't used yet.
             DurableDirectories.remove(dir.unfinishedStore());
             throw failure(snapshot.at(), database, damage);
         }
@@ -81,7 +81,7 @@ public final class SnapshotImport {
         return new UnusableDataDirException(
                 "cannot install the snapshot at " + describe(at) + " from " + database + ": " + reason.getMessage()
                         + "; the installation is retried at the next start; if the file"
- + " is damaged, remove this member from the cluster"
+                        + " is damaged, remove this member from the cluster"
                         + " and add it again, with an empty data directory",
                 reason);
     }

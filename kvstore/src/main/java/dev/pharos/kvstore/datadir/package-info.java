@@ -1,5 +1,5 @@
 /**
- * The data directory of a member: {@link DataDir} knows its paths, locks it and finds out what it contains.
+ * The data directory of a member: {@link DataDir} provides its paths, locks it and finds out what it contains.
  * {@link DataDir.RestoredBackupImport} converts a backup that was restored with etcd's tools.
  * {@link ReceivedSnapshotFile} receives the database of a snapshot from another member, and {@link SnapshotImport}
  * creates a store from it.

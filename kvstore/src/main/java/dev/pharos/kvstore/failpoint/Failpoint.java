@@ -36,7 +36,7 @@ public enum Failpoint {
     WAL_BEFORE_SYNC("walBeforeSync"),
     /** Log: after the sync. */
     WAL_AFTER_SYNC("walAfterSync"),
-    /** Startup: the returned value is the size of the log's segments; small ones make segments come and go quickly. */
+    /** Startup: the returned value is the size of the log's segments; small segments are created and deleted often. */
     WAL_SEGMENT_BYTES("walSegmentBytes"),
     /** Startup: the returned value is the maximum number of segments that are kept for lagging members. */
     WAL_MOST_SEGMENTS("walMostSegments"),
@@ -139,7 +139,7 @@ public enum Failpoint {
         return label;
     }
 
-    /** Executes the enabled action, if there is one: ends the process or waits. A value to return is ignored. */
+    /** Executes the enabled action, if there is one: kills the process or waits. A value to return is ignored. */
     public void hit() {
         Action current = action;
         if (current != null) {
@@ -148,7 +148,7 @@ public enum Failpoint {
     }
 
     /**
-     * Like {@link #hit}, for places that can handle a failure: returns the text of an enabled {@code return} action.
+     * Like {@link #hit}, for places that can handle a failure: returns the value of an enabled {@code return} action.
      */
     public Optional<String> evaluate() {
         Action current = action;

@@ -27,7 +27,7 @@ public final class IndexCursor {
     /** The index at which the range ends in the current leaf. */
     private int limit;
 
-    private boolean standing;
+    private boolean isPositioned;
 
     private final IndexEntryCodec entryCodec = new IndexEntryCodec();
     private boolean read;
@@ -68,13 +68,13 @@ public final class IndexCursor {
         while (leaf != null) {
             while (++index < limit) {
                 if (!skipsDeleted || leaf.isLive(index)) {
-                    standing = true;
+                    isPositioned = true;
                     return true;
                 }
             }
             leaveLeaf(skipsDeleted);
         }
-        standing = false;
+        isPositioned = false;
         return false;
     }
 
@@ -84,7 +84,7 @@ public final class IndexCursor {
      * @return the memory that their keys use outside the index, with some overhead for each; 0 if there are none
      */
     public long passKeyBytes() {
-        standing = false;
+        isPositioned = false;
         while (leaf != null) {
             int first = index + 1;
             if (first < limit) {
@@ -152,7 +152,7 @@ public final class IndexCursor {
 
     private LeafNode leaf() {
         LeafNode current = leaf;
-        if (current == null || !standing) {
+        if (current == null || !isPositioned) {
             throw new IllegalStateException("the cursor is not at an entry; call next() first");
         }
         return current;
@@ -175,7 +175,7 @@ public final class IndexCursor {
         }
     }
 
-    /** Moves to the next leaf, or to the end; if asked to, past subtrees that have only deleted keys. */
+    /** Moves to the next leaf, or to the end; optionally skips subtrees that have only deleted keys. */
     private void leaveLeaf(boolean skipsDeleted) {
         boolean past = leaf != null && limit < leaf.count();
         leaf = null;

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * An immutable index of all keys at one revision, each with the numbers of its newest record and the size of its pair.
  *
  * <p>It is a persistent B+tree. An {@link IndexEditor} copies the nodes that it changes and publishes a new root, so
- * readers need no lock, and an old index shares all unchanged nodes with the newest one. Every node knows the number of
- * live keys below it and the size of their pairs, so counts and size estimates take logarithmic time.
+ * readers need no lock, and an old index shares all unchanged nodes with the newest one. Every node stores the number
+ * of live keys below it and the size of their pairs, so counts and size estimates take logarithmic time.
  *
  * <pre>
  *                 InnerNode  separators, children, live keys and bytes of pairs below each child

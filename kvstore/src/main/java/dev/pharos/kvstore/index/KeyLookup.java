@@ -5,7 +5,7 @@ import dev.pharos.wire.value.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queries of a {@link KeyIndex}, and of an {@link IndexEditor}, which answers them with all edits so far.
+ * The queries of a {@link KeyIndex}, and of an {@link IndexEditor}, whose results include all edits so far.
  *
  * <p>Counts only include live keys. Everything else also includes deleted keys, whose newest record is a deletion.
  */

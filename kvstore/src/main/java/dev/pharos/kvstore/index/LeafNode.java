@@ -202,7 +202,7 @@ final class LeafNode extends IndexNode {
         return prefix + end(index) - suffix(index);
     }
 
-    /** Of a part that is not empty, with the numbers of its entries. */
+    /** Returns the size of the keys in a non-empty range of entries, including the entries' encoded numbers. */
     long keyBytes(int from, int to) {
         return (long) (to - from) * prefix + end(to - 1) - start(from);
     }

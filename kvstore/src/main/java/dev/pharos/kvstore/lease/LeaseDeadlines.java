@@ -11,9 +11,9 @@ import java.util.List;
  * The expiry of each lease on the leader, for one term: created when the member becomes leader and dropped when it
  * steps down.
  *
- * <p><b>Grace.</b> After a restart of all members, a large fleet needs longer than a TTL to connect again. No lease
- * expires in the first minute after such a restart, nor in the first three of any term while many clients renew late.
- * Both times are shorter with fewer leases.
+ * <p><b>Grace period.</b> After a restart of all members, many clients may need longer than a TTL to reconnect. No
+ * lease expires in the first minute after such a restart, nor in the first three minutes of any term while many clients
+ * renew late. Both periods are shorter if there are fewer leases.
  *
  * <p>Guarded by the lock of {@link LeaseStore}.
  */
@@ -21,10 +21,10 @@ final class LeaseDeadlines {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final int SLOT_BITS = 28;
 
-    /** What a late renewal buys: the grace lasts while twenty of them arrive each second. */
+    /** Each late renewal extends the grace period by this much, so twenty per second sustain it. */
     private static final long GRACE_PER_LEASE_NANOS = SECOND_NANOS / 20;
 
-    /** The first twenty buy nothing. */
+    /** The first twenty late renewals do not start a grace period. */
     private static final long GRACE_THRESHOLD_NANOS = 20 * GRACE_PER_LEASE_NANOS;
 
     private static final long MAX_GRACE_AHEAD_NANOS = 10 * SECOND_NANOS;
@@ -44,26 +44,29 @@ final class LeaseDeadlines {
     private final BitSet checkpointing = new BitSet();
     /**
      * Leases for which an entry that clears the checkpoint may be in flight. No checkpoint is proposed for them until
-     * they are renewed: it could be applied after the clearing entry, and nobody would notice.
+     * they are renewed: it could be applied after the clearing entry, without being noticed.
      */
     private final BitSet clearing = new BitSet();
 
-    /** Leases that buy no grace, so that a few of them can't keep one going: they are new, or have been late before. */
+    /**
+     * New leases and those that were late before. They do not extend the grace period, so a few leases cannot sustain
+     * it.
+     */
     private final BitSet counted = new BitSet();
 
-    /** The current or last period of grace, since the start of the term. */
+    /** The bounds of the current or last grace period, relative to the start of the term. */
     private long graceFrom;
 
     private long graceUntil = -GRACE_THRESHOLD_NANOS;
 
-    /** Grows with the number of leases at the start of the term. */
-    private final long lastGrace;
+    /** The latest possible end of a grace period. Proportional to the number of leases at the start of the term. */
+    private final long graceLimit;
 
     LeaseDeadlines(LeaseTable leases, long term, long nowNanos) {
         this.term = term;
         this.startNanos = nowNanos;
         this.leases = leases;
-        this.lastGrace = Math.min(MAX_GRACE_NANOS, leases.size() * GRACE_PER_LEASE_NANOS);
+        this.graceLimit = Math.min(MAX_GRACE_NANOS, leases.size() * GRACE_PER_LEASE_NANOS);
         this.wheel = new ExpiryTimerWheel(leases.slotLimit());
     }
 
@@ -124,7 +127,7 @@ final class LeaseDeadlines {
         return wheel.expiry(slot) <= expiredUpTo(nowNanos);
     }
 
-    /** Stands still during a grace, so what had expired before stays expired. */
+    /** Returns the time for expiry checks. It is frozen during a grace period, and expired leases stay expired. */
     private long expiredUpTo(long nowNanos) {
         long now = nanosSinceStart(nowNanos);
         return now < graceUntil ? graceFrom : now;
@@ -132,19 +135,19 @@ final class LeaseDeadlines {
 
     /** Call it before any lease has expired. */
     void startGraceAfterRestart(Duration sinceRestart) {
-        graceUntil = Math.max(graceUntil, Math.min(lastGrace, MAX_GRACE_AFTER_RESTART_NANOS) - sinceRestart.toNanos());
+        graceUntil = Math.max(graceUntil, Math.min(graceLimit, MAX_GRACE_AFTER_RESTART_NANOS) - sinceRestart.toNanos());
     }
 
     /** A renewal is late in the last sixth of the TTL. Most clients renew after a third, and some after 80%. */
     private void countIfLate(int slot, long nowNanos) {
         long now = nanosSinceStart(nowNanos);
-        if (now < lastGrace
+        if (now < graceLimit
                 && !counted.get(slot)
                 && wheel.expiry(slot) - now < addSeconds(0, leases.effectiveTtlSeconds(slot)) / 6) {
             counted.set(slot);
             graceFrom = now < graceUntil ? graceFrom : now;
-            long bought = Math.max(now - GRACE_THRESHOLD_NANOS, graceUntil) + GRACE_PER_LEASE_NANOS;
-            graceUntil = Math.max(graceUntil, Math.min(bought, Math.min(now + MAX_GRACE_AHEAD_NANOS, lastGrace)));
+            long extended = Math.max(now - GRACE_THRESHOLD_NANOS, graceUntil) + GRACE_PER_LEASE_NANOS;
+            graceUntil = Math.max(graceUntil, Math.min(extended, Math.min(now + MAX_GRACE_AHEAD_NANOS, graceLimit)));
         }
     }
 

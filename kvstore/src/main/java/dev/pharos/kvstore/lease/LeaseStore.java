@@ -75,7 +75,7 @@ public final class LeaseStore {
      * Creates a store without leases.
      *
      * @param nanoClock monotonic; only used while this member is the leader
-     * @param callbacks runs the callbacks of those that wait for the revoke of a lease
+     * @param callbacks runs the callbacks of renewals that wait for the revoke of a lease
      */
     public LeaseStore(LeaseOptions options, LongSupplier nanoClock, Executor callbacks) {
         this.options = options;
@@ -144,7 +144,7 @@ public final class LeaseStore {
     }
 
     /**
-     * Removes a lease with its attachments. Those that wait for the revoke are notified by the next
+     * Removes a lease with its attachments. Renewals that wait for the revoke are notified by the next
      * {@link #completeRevokes}.
      *
      * @return the attached keys, sorted, which must be deleted
@@ -167,7 +167,7 @@ public final class LeaseStore {
     }
 
     /**
-     * Notifies those that wait for the revoke of leases. Call it once readers can see that the attached keys are
+     * Notifies the renewals that wait for the revoke of leases. Call it once readers can see that the attached keys are
      * deleted.
      */
     public void completeRevokes() {
@@ -235,7 +235,7 @@ public final class LeaseStore {
         }
     }
 
-    /** Notes who has asked for a lease. Does nothing if the lease is gone, or has an owner. */
+    /** Records the tenant that requested a lease. Does nothing if the lease is gone or already has an owner. */
     public void assign(long id, Tenant owner) {
         synchronized (lock) {
             int slot = leases.find(id);
@@ -246,7 +246,7 @@ public final class LeaseStore {
     }
 
     /**
-     * Returns whether it is known who has asked for a lease.
+     * Returns whether the tenant that requested a lease is known.
      *
      * @throws RequestRejectedException if there is no such lease
      */
@@ -293,8 +293,8 @@ public final class LeaseStore {
     }
 
     /**
-     * Returns the ids in any order. Unlike {@link #ids}, it never holds up writes for long, and may therefore lack the
-     * leases that are granted meanwhile.
+     * Returns the ids in any order. Unlike {@link #ids}, it never blocks writes for long, and may therefore omit leases
+     * that are granted concurrently.
      */
     public long[] unsortedIds() {
         LongStream.Builder ids = LongStream.builder();
@@ -365,7 +365,7 @@ public final class LeaseStore {
         }
     }
 
-    /** Like {@link #promote}, for a leader after all members were away. A large fleet gets time to return. */
+    /** Like {@link #promote}, but after a restart of all members. Clients get a grace period to reconnect. */
     public void promoteAfterRestart(Duration extension, long term, Duration sinceRestart) {
         synchronized (lock) {
             promote(extension, term);
@@ -531,7 +531,8 @@ public final class LeaseStore {
 
         public LeaseOptions {
             if (minTtlSeconds < 1 || expiriesPerSecond < 1 || checkpointInterval.toSeconds() < 1) {
-                throw new IllegalArgumentException("the minimum TTL, the checkpoint interval and the expiry rate must be positive");
+                throw new IllegalArgumentException(
+                        "the minimum TTL, the checkpoint interval and the expiry rate must be positive");
             }
         }
 
@@ -585,7 +586,7 @@ public final class LeaseStore {
         }
     }
 
-    /** The leases that a tenant has asked for, and how many of them have no keys. */
+    /** The leases that a tenant has requested, and how many of them have no keys. */
     public record LeaseCount(Tenant owner, int leases, int withoutKeys) {}
 
     /**
@@ -627,7 +628,7 @@ public final class LeaseStore {
     /**
      * The remaining TTL of one lease in a checkpoint.
      *
-     * @param seconds with which a new leader starts the lease; 0 for the full granted TTL
+     * @param seconds the TTL with which a new leader starts the lease; 0 for the full granted TTL
      */
     public record RemainingTtl(long id, long seconds) {}
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseTable extends SlotHashTable {
     private static final int MIN_SLOTS = 16;
 
-    /** What a lease takes here and in {@link LeaseDeadlines} when the arrays have just grown. */
+    /** The heap that a lease uses here and in {@link LeaseDeadlines} when the arrays have just grown. */
     private static final long HEAP_BYTES_PER_LEASE = 84;
 
     private long[] ids = new long[MIN_SLOTS];
@@ -43,7 +43,10 @@ final class LeaseTable extends SlotHashTable {
         return hash(ids[slot]);
     }
 
-    /** Not the size of the arrays: they grow in leaps that would overrun any reserve, and they stay after a leak. */
+    /**
+     * Deliberately not the size of the arrays: they grow in steps that would exceed any reserve, and they do not shrink
+     * after leaked leases are revoked.
+     */
     @Override
     long heapBytes() {
         return HEAP_BYTES_PER_LEASE * size();

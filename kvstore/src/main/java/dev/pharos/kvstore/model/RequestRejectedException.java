@@ -32,7 +32,7 @@ public final class RequestRejectedException extends RuntimeException {
         return advice;
     }
 
-    /** A timeout tells clients that the outcome is unknown, so they don't simply repeat the write. */
+    /** A timeout tells clients that the outcome is unknown, so they do not blindly retry the write. */
     public static RequestRejectedException responseDropped() {
         return new RequestRejectedException(
                 EtcdError.TIMEOUT, "the write was applied, but the member has too little memory for the response");

@@ -19,7 +19,7 @@ final class CompactionHashes {
         this.maxHashes = maxHashes;
     }
 
-    boolean areWanted() {
+    boolean isEnabled() {
         return maxHashes > 0;
     }
 
@@ -59,7 +59,7 @@ final class CompactionHashes {
     }
 
     /** Removes a hash that won't be computed. */
-    synchronized void giveUp(long revision) {
+    synchronized void cancel(long revision) {
         CompletableFuture<KeyValueHash> expected = byRevision.remove(revision);
         if (expected != null) {
             expected.cancel(false);

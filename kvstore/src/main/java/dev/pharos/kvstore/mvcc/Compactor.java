@@ -35,7 +35,7 @@ final class Compactor implements AutoCloseable {
     /** If more compactions are waiting, a new one is merged with the last one. */
     private static final int MAX_WAITING = 16;
 
-    /** How often the compactor checks whether there is room for dead keys that had none. */
+    /** How often the compactor checks whether the queue has room for dead keys that did not fit earlier. */
     private static final long MISSED_PAUSE_MILLIS = 20;
 
     /** What compactions change besides the rows. */
@@ -122,7 +122,7 @@ final class Compactor implements AutoCloseable {
         CompletableFuture<Void> done = new CompletableFuture<>();
         prepared.add(new CompactionJob(revision, newestRevision, List.of(done)));
         newestRevision = revision;
-        if (context.hashes().areWanted()) {
+        if (context.hashes().isEnabled()) {
             context.hashes().expect(revision);
         }
         return done;
@@ -153,8 +153,8 @@ final class Compactor implements AutoCloseable {
             return;
         }
         CompactionJob last = waiting.removeLast();
-        context.hashes().giveUp(last.revision());
-        context.hashes().giveUp(job.revision());
+        context.hashes().cancel(last.revision());
+        context.hashes().cancel(job.revision());
         List<CompletableFuture<Void>> waiters = new ArrayList<>(last.waiters());
         waiters.addAll(job.waiters());
         waiting.add(new CompactionJob(job.revision(), last.previousRevision(), waiters));
@@ -189,7 +189,7 @@ final class Compactor implements AutoCloseable {
         while (true) {
             synchronized (waiting) {
                 while (waiting.isEmpty() && !isClosing() && !keyQueue.canTakeMissed()) {
-                    waiting.wait(keyQueue.areMissed() ? MISSED_PAUSE_MILLIS : 0);
+                    waiting.wait(keyQueue.hasMissedKeys() ? MISSED_PAUSE_MILLIS : 0);
                 }
                 if (isClosing() || !waiting.isEmpty()) {
                     return isClosing() ? null : waiting.poll();
@@ -273,7 +273,7 @@ final class Compactor implements AutoCloseable {
      * record, and its size is counted once. Owned by the compactor's thread.
      */
     private final class CompactionPass {
-        /** Keys found dead in one step, where they are long. */
+        /** Limits the memory for the dead keys of one step, which matters if the keys are long. */
         private static final long MAX_DEAD_BYTES = 4 << 20;
 
         private final long compactRevision;

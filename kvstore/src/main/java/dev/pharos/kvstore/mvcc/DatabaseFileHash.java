@@ -24,7 +24,7 @@ public final class DatabaseFileHash {
     }
 
     /**
-     * Reads up to which revision the file goes.
+     * Reads the last revision of the file.
      *
      * @param scheduledCompaction the value of etcd's row, or -1 if there is none
      * @param finishedCompaction the value of etcd's row, or -1 if there is none
@@ -127,7 +127,7 @@ public final class DatabaseFileHash {
         /**
          * Passes the rows to the visitor, in key order.
          *
-         * @param visitor returns whether it wants more rows
+         * @param visitor returns whether to continue
          */
         void visit(Predicate<KeyBucketRow> visitor);
     }

@@ -36,7 +36,7 @@ final class DeadKeyQueue {
     /** Written by the compactor's thread. */
     private volatile boolean hasMissedKeys;
 
-    /** The compactor's thread. */
+    /** Called on the compactor's thread. */
     void add(Bytes key, SubRevision deleted) {
         if (!offer(new DeadKey(key, deleted))) {
             hasMissedKeys = true;
@@ -57,11 +57,11 @@ final class DeadKeyQueue {
         return queue.isEmpty() && !hasMissedKeys;
     }
 
-    boolean areMissed() {
+    boolean hasMissedKeys() {
         return hasMissedKeys;
     }
 
-    /** Returns whether keys were missed and would now find room. */
+    /** Returns whether keys were missed and the queue now has room for them. */
     boolean canTakeMissed() {
         return hasMissedKeys && queue.isEmpty();
     }

@@ -99,7 +99,7 @@ final class KeyValueHasher {
          * Passes records to the visitor until it returns false.
          *
          * @param fromRevision earlier records may be skipped
-         * @param visitor returns whether it wants more records
+         * @param visitor returns whether to continue
          */
         void visit(long fromRevision, Predicate<HistoryRow> visitor);
     }

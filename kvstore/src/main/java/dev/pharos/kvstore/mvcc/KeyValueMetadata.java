@@ -86,7 +86,7 @@ final class KeyValueMetadata {
     }
 
     private BackendException damaged() {
-        return new BackendException(
-                "the store is damaged: a key-value pair of " + pair.length() + " bytes is malformed at byte " + position);
+        return new BackendException("the store is damaged: a key-value pair of " + pair.length()
+                + " bytes is malformed at byte " + position);
     }
 }

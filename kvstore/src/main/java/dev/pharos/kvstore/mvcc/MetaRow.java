@@ -50,8 +50,8 @@ public enum MetaRow {
             return defaultValue;
         }
         if (value.length != Long.BYTES) {
-            throw new BackendException(
-                    "the store is damaged: the row " + storedName + " has an invalid length of " + value.length + " bytes");
+            throw new BackendException("the store is damaged: the row " + storedName + " has an invalid length of "
+                    + value.length + " bytes");
         }
         return BigEndian.getLong(value, 0);
     }

@@ -34,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Each change is stored twice: as a {@link HistoryRow} under its revision, which points to the key's previous
  * record, and as the {@link CurrentRow} of its key. The {@link KeyIndex} in memory names the newest record of each key.
  * A view is just one immutable index. It needs neither a lock nor a snapshot of the rows: if a current row is newer
- * than the index says, the reader finds the right record in the history.
+ * than its index entry, the reader finds the right record in the history.
  *
  * <pre>
  *   begin - put, delete - end   one log entry  ->  staged rows, edited index, pending records
@@ -99,7 +99,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
     /** @param afterBatch runs on the compactor's thread after each of its batches except the last */
     static MvccStore open(Backend backend, StoreOptions options, LeaseAttachmentListener leases, Runnable afterBatch) {
         if (MetaRow.IMPORTING.get(backend, 0) != 0) {
-            throw new BackendException("the store in " + backend.folder()
+            throw new BackendException("the store in " + backend.directory()
                     + " is incomplete, because an import was interrupted; delete the store and repeat the import");
         }
         StoreRevisions revisions = StoreRevisions.of(backend);
@@ -111,7 +111,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
 
     /**
      * Builds the index from the newest record of each key. Also deletes the rows of keys that were deleted before the
-     * compact revision, because nobody can read them any more.
+     * compact revision, because they can no longer be read.
      */
     private static KeyIndex buildIndex(Backend backend, long compactRevision, LeaseAttachmentListener leases) {
         IndexLoader loader = KeyIndex.loader();
@@ -318,7 +318,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         newest = viewOf(index, stage.revision(), stage.compactRevision());
         Failpoint.AFTER_WRITEBACK_BUF.hit();
         compactor.release();
-        cache.forgetOld();
+        cache.evictOld();
         return new ChangeBatch(stage.revision(), changes);
     }
 
@@ -327,7 +327,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         deletedKeyShare = (double) (index.entryCount() - index.liveCount()) / Math.max(1, index.entryCount());
     }
 
-    /** Returns the part of the index's keys that are deleted, and only kept for their history. */
+    /** Returns the fraction of the index's keys that are deleted and only kept for their history. */
     public double deletedKeyShare() {
         return deletedKeyShare;
     }
@@ -337,7 +337,10 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         return indexBytes;
     }
 
-    /** Returns at most how much the cached old indexes take, which share what has not changed with the current one. */
+    /**
+     * Returns an upper bound for the heap of the cached old indexes, which share unchanged nodes with the current
+     * index.
+     */
     public long oldIndexBytes() {
         return Math.min(memory.oldIndexBytes(), cache.size() * indexBytes());
     }
@@ -389,7 +392,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
      * backend does that.
      */
     public void defragment() {
-        sizeTracker.forgetHighWater();
+        sizeTracker.resetHighWater();
     }
 
     /** Stops the compactor. An unfinished compaction continues when the store is opened again. */
@@ -410,10 +413,10 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         /**
          * Limits for the heap, in bytes.
          *
-         * @param oldIndexBytes old indexes that clients read in pages; one is always kept
+         * @param oldIndexBytes the limit for old indexes that clients read in pages; one is always kept
          * @param v2CacheBytes the cache of v2 keys
-         * @param txnReadBytes what one transaction may read when it is applied. Writes that come between the
-         *     estimate of a response and its entry can make it exceed what was admitted
+         * @param txnReadBytes the limit for what one transaction reads when it is applied. Writes between the size
+         *     estimate and the transaction's entry can make the response larger than the admitted size
          */
         public record Memory(long oldIndexBytes, long v2CacheBytes, long txnReadBytes) {}
 
@@ -428,7 +431,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         public StoreOptions {
             if (compactionBatch < 1 || compactionPause.isNegative() || rememberedHashes < 0) {
                 throw new IllegalArgumentException("the compaction batch size must be at least 1, and the pause"
- + " and the number of hashes must not be negative");
+                        + " and the number of hashes must not be negative");
             }
         }
     }

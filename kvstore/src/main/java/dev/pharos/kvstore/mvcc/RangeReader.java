@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one range query on a snapshot of the store.
  *
- * <p>The index knows the keys and their newest records. The pair comes from the key's current row if that contains this
- * very record, otherwise from the history. So a result is exact for the revision of the index, regardless of later
+ * <p>The index contains the keys and their newest records. The pair comes from the key's current row if that contains
+ * this very record, otherwise from the history. So a result is exact for the revision of the index, regardless of later
  * writes. If the data have been compacted in the meantime, the read fails and never returns other data.
  */
 public final class RangeReader {
@@ -88,12 +88,12 @@ public final class RangeReader {
                 return new RangeSize(pairBytes, true, countFrom(keys, seen));
             }
             remaining--;
-            pairBytes += bytesInAnswer(keys);
+            pairBytes += bytesInResponse(keys);
         }
         return new RangeSize(pairBytes, false, seen);
     }
 
-    private long bytesInAnswer(RevisionKeyIterator keys) {
+    private long bytesInResponse(RevisionKeyIterator keys) {
         return query.content() == Content.KEYS_ONLY
                 ? EncodedKeyValue.sizeInResponse(keys.withoutPair().encoded().length())
                 : keys.pairBytes();

@@ -53,7 +53,7 @@ public final class ReadView {
      */
     public RangeResult range(RangeQuery query) {
         RangeResult result = new RangeReader(snapshotFor(query), query).read();
-        recent.answered(snapshot, query, result);
+        recent.onResult(snapshot, query, result);
         return result;
     }
 
@@ -113,7 +113,7 @@ public final class ReadView {
      * @param ranges must not overlap
      * @param revision 0 for the newest one
      * @param maxBytes the result ends with the change that reaches this size
-     * @param isCancelled asked while later changes are skipped; if it is true, the result is empty
+     * @param isCancelled polled while later changes are skipped; if it returns true, the result is empty
      * @throws dev.pharos.kvstore.model.RequestRejectedException FUTURE_REVISION or COMPACTED
      */
     public List<Event> changes(

@@ -21,17 +21,17 @@ final class ReadViewCache {
     private record CachedSnapshot(ReadSnapshot snapshot, long atNanos) {}
 
     private final LongSupplier nanoClock;
-    private final LongSupplier affordable;
+    private final LongSupplier capacity;
     private final Map<Long, CachedSnapshot> byRevision = new LinkedHashMap<>();
 
-    /** @param affordable how many indexes of the present size there is memory for */
-    ReadViewCache(LongSupplier nanoClock, LongSupplier affordable) {
+    /** @param capacity returns how many indexes of the current size fit into the cache's memory */
+    ReadViewCache(LongSupplier nanoClock, LongSupplier capacity) {
         this.nanoClock = nanoClock;
-        this.affordable = affordable;
+        this.capacity = capacity;
     }
 
     /** Caches the snapshot if the result has further pages. */
-    void answered(ReadSnapshot snapshot, RangeQuery query, RangeResult result) {
+    void onResult(ReadSnapshot snapshot, RangeQuery query, RangeResult result) {
         boolean ofNewest = query.revision() <= 0 || query.revision() == snapshot.revision();
         if (result.more() && ofNewest) {
             keep(snapshot);
@@ -41,7 +41,7 @@ final class ReadViewCache {
     private synchronized void keep(ReadSnapshot snapshot) {
         byRevision.remove(snapshot.revision());
         byRevision.put(snapshot.revision(), new CachedSnapshot(snapshot, nanoClock.getAsLong()));
-        forgetOld();
+        evictOld();
     }
 
     /** Returns the snapshot at exactly this revision, or null. */
@@ -54,9 +54,9 @@ final class ReadViewCache {
         return byRevision.size();
     }
 
-    synchronized void forgetOld() {
+    synchronized void evictOld() {
         long now = nanoClock.getAsLong();
-        long bound = Math.min(MAX_SNAPSHOTS, Math.max(1, affordable.getAsLong()));
+        long bound = Math.min(MAX_SNAPSHOTS, Math.max(1, capacity.getAsLong()));
         Iterator<CachedSnapshot> oldestFirst = byRevision.values().iterator();
         while (oldestFirst.hasNext()) {
             boolean isOld = now - oldestFirst.next().atNanos() >= MAX_AGE_NANOS;

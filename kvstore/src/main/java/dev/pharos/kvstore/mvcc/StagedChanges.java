@@ -74,7 +74,7 @@ final class StagedChanges {
     }
 
     /** Returns the store with all staged changes, as of a revision. */
-    ReadSnapshot moment(long asOf) {
+    ReadSnapshot snapshotAt(long asOf) {
         return new ReadSnapshot(
                 editor, rowReader, records, asOf, publishedRevision, compactRevision, () -> compactRevision);
     }
@@ -135,7 +135,7 @@ final class StagedChanges {
                 event.kind(), subRevision, event.previous(), event.kv().encoded());
     }
 
-    /** Nothing is pending any more. */
+    /** Resets the staged changes after they were written, and returns their events. */
     List<Event> published() {
         batch.clear();
         publishedRevision = revision;

@@ -43,7 +43,7 @@ public final class StoreHash {
         if (remembered != null) {
             try {
                 return remembered.join();
-            } catch (CancellationException | CompletionException givenUp) {
+            } catch (CancellationException | CompletionException canceled) {
                 return computed(revision);
             }
         }
@@ -61,14 +61,15 @@ public final class StoreHash {
             try (BackendSnapshot frozen = backend.snapshot()) {
                 StoreRevisions revisions = StoreRevisions.of(frozen);
                 if (revisions.compactRevision() == view.snapshot().compactRevision()) {
-                    return compute(frozen, view, new StoreRevisions(asked(revision, view), revisions), () -> false);
+                    return compute(
+                            frozen, view, new StoreRevisions(revisionToHash(revision, view), revisions), () -> false);
                 }
             }
             // A compaction came in between; the next view includes it.
         }
     }
 
-    private static long asked(long revision, ReadView view) {
+    private static long revisionToHash(long revision, ReadView view) {
         if (revision > view.revision()) {
             throw new RequestRejectedException(EtcdError.FUTURE_REVISION);
         }

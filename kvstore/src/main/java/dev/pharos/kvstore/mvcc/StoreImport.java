@@ -46,7 +46,7 @@ public final class StoreImport implements AutoCloseable {
     public static StoreImport into(Backend backend) {
         try (BackendCursor rows = backend.scan(ColumnFamily.HISTORY)) {
             if (rows.next()) {
-                throw new IllegalArgumentException("the store in " + backend.folder() + " is not empty");
+                throw new IllegalArgumentException("the store in " + backend.directory() + " is not empty");
             }
         }
         RowBatch begin = backend.newBatch();

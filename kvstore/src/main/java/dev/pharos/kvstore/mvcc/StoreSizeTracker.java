@@ -83,7 +83,7 @@ final class StoreSizeTracker {
     }
 
     /** Resets the maximum to the current size. The next batch of the apply thread stores it. */
-    void forgetHighWater() {
+    void resetHighWater() {
         synchronized (highWaterLock) {
             highWater = logicalBytes();
         }

@@ -49,7 +49,7 @@ public final class WriteTxn {
      * @throws dev.pharos.kvstore.model.RequestRejectedException FUTURE_REVISION or COMPACTED
      */
     public RangeResult range(RangeQuery query) {
-        return new RangeReader(stage.moment(revision()), query).read();
+        return new RangeReader(stage.snapshotAt(revision()), query).read();
     }
 
     /** Returns the index entry of a key without reading its pair. Recently deleted keys have an entry too. */

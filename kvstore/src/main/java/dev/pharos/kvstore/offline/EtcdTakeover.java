@@ -51,8 +51,9 @@ import java.util.Optional;
  * Converts the data directory of a stopped etcd member, 3.4 to 3.7, into that of the same member of Pharos: with its
  * ID, its term, its vote and all entries that it has not applied yet.
  *
- * <p>The new files are built beside etcd's. Renaming {@code member} to {@code member.etcd} commits the conversion: an
- * interruption before that leaves etcd's directory as it was, and after it the next start completes the rest.
+ * <p>The new files are built in a separate directory. Renaming {@code member} to {@code member.etcd} commits the
+ * conversion: an interruption before that leaves etcd's directory unchanged. After a later interruption, the next start
+ * completes the conversion.
  */
 public final class EtcdTakeover {
     private static final System.Logger LOG = System.getLogger(EtcdTakeover.class.getName());
@@ -75,7 +76,7 @@ public final class EtcdTakeover {
      * Converts the directory if it is etcd's, or completes an interrupted conversion or recovery. Otherwise does
      * nothing.
      *
-     * @throws UnusableDataDirException if etcd still runs, its cluster is too new, or its files are damaged
+     * @throws UnusableDataDirException if etcd is still running, its cluster is too new, or its files are damaged
      */
     public static void runIfNeeded(DataDir dir, BackendOptions options, MembershipRules rules) {
         try {
@@ -104,7 +105,8 @@ public final class EtcdTakeover {
             buildDraft(log);
             requireStopped();
             if (!log.endsLike(dir.readLog())) {
-                throw new IllegalArgumentException("etcd ran during the conversion; prevent etcd from restarting, and try again");
+                throw new IllegalArgumentException(
+                        "etcd ran during the conversion; prevent etcd from restarting, and try again");
             }
             dir.replaceMember(kept);
         } finally {
@@ -122,7 +124,8 @@ public final class EtcdTakeover {
     private void requireConvertible() throws IOException {
         requireStopped();
         if (Files.exists(kept)) {
-            throw new IllegalArgumentException(kept + " already exists, probably from an earlier conversion; move it out of the data directory");
+            throw new IllegalArgumentException(
+                    kept + " already exists, probably from an earlier conversion; move it out of the data directory");
         }
         try (BoltDatabase db = BoltDatabase.open(database(dir.readLog()))) {
             String version = EtcdDatabaseImporter.clusterVersion(db);
@@ -151,8 +154,8 @@ public final class EtcdTakeover {
             }
             if (!dir.hasReceivedSnapshot(snapshot)) {
                 throw new IllegalArgumentException(
-                        "the database is at entry " + appliedIndex(db) + ", but the Raft log starts after entry " + snapshot
-                                + ", so writes are missing; replace this member, or restore a backup");
+                        "the database is at entry " + appliedIndex(db) + ", but the Raft log starts after entry "
+                                + snapshot + ", so writes are missing; replace this member, or restore a backup");
             }
             return dir.receivedDatabase(snapshot);
         }
@@ -184,8 +187,8 @@ public final class EtcdTakeover {
         try (BoltDatabase db = BoltDatabase.open(database)) {
             long index = appliedIndex(db);
             if (index > log.last().index()) {
-                throw new IllegalArgumentException("the database is at entry " + index + ", but the Raft log ends at entry "
-                        + log.last().index());
+                throw new IllegalArgumentException("the database is at entry " + index
+                        + ", but the Raft log ends at entry " + log.last().index());
             }
             applied = log.entries().stream()
                     .filter(entry -> entry.index() <= index)
@@ -235,7 +238,7 @@ public final class EtcdTakeover {
                 : new Entry(entry.type(), entry.term(), entry.index(), Payload.EMPTY);
     }
 
-    /** The new log begins where the store is, so nobody is ever sent the entries before, which may name version 3.7. */
+    /** The new log starts at the applied index, so earlier entries, which may set version 3.7, are never replicated. */
     private void writeLog(LogContent log, AppliedState store) {
         long index = store.applied().index();
         List<Entry> rest =

@@ -41,7 +41,7 @@ final class LogReplay implements AutoCloseable, ProposalResults<AppliedResult> {
                 store.state(), SnapshotInstaller.NONE, new Listeners(changes -> {}, term -> {}), rules);
     }
 
-    /** Applies those of the entries that the store doesn't have yet, and returns how far it is then. */
+    /** Applies the entries that the store does not contain yet, and returns the new applied state. */
     AppliedState apply(List<Entry> entries) {
         for (Entry entry : entries) {
             if (entry.index() <= machine.recovered().applied().index()) {

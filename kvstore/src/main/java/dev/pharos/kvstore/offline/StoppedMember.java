@@ -23,11 +23,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What a stopped member has on its disk. The caller makes sure that it doesn't run.
+ * The data of a stopped member. The caller must ensure that the member is not running.
  *
- * @param copy has its store with every entry of the log applied, since any of them may have been acknowledged
- * @param cluster the members according to that copy, like the revision and the alarm
- * @param lastChange when it last applied a change of the keys
+ * @param copy a copy of the store with all log entries applied, because any of them may have been acknowledged
+ * @param cluster the cluster state of the copy; the revision and the alarm also come from the copy
+ * @param lastChange when the member last applied a change of the keys
  */
 public record StoppedMember(
         DataDir dir,
@@ -41,7 +41,7 @@ public record StoppedMember(
      * Reads and checks the whole log and the store.
      *
      * @param scratch a new directory with room for a copy of the store; the caller deletes it
-     * @throws UnusableDataDirException if they are missing, damaged or don't fit together
+     * @throws UnusableDataDirException if the log or the store is missing or damaged, or they are inconsistent
      */
     public static StoppedMember read(DataDir dir, Path scratch) {
         DataDirContent content = dir.inspect();
@@ -87,11 +87,12 @@ public record StoppedMember(
                         lastChange);
             }
         } catch (StorageException | BackendException | IOException failure) {
-            // This member may be the best survivor, so a recovery must not go on without it.
+            // This member may be the best survivor, so a recovery must not continue without it.
             throw new IllegalStateException(
-                    dir.root() + " is intact, but processing its temporary copy in " + scratch + " failed: " + failure.getMessage()
+                    dir.root() + " is intact, but processing its temporary copy in " + scratch + " failed: "
+                            + failure.getMessage()
                             + "; free disk space there or set TMPDIR, make sure"
- + " that the member is stopped, and try again",
+                            + " that the member is stopped, and try again",
                     failure);
         }
     }
@@ -101,7 +102,7 @@ public record StoppedMember(
             throw new UnusableDataDirException("the store is at entry " + applied + ", but the Raft log covers entries "
                     + log.snapshot().at().index() + " to " + log.last().index()
                     + "; if the member was receiving a snapshot, start the"
- + " member briefly so that it installs the snapshot");
+                    + " member briefly so that it installs the snapshot");
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.function.BiFunction;
 
 /** Reads and changes users and roles. Thread-safe. */
 public final class AuthOperations {
-    /** Names are keys in a backup, which allows 32 KB. */
+    /** User and role names become keys in a backup file, where keys are limited to 32 KB. */
     static final int MAX_REQUEST_BYTES = 16 * 1024;
 
     private final MemberContext member;
@@ -49,7 +49,8 @@ public final class AuthOperations {
         if (grows && member.auth().heapBytes() > maxHeapBytes) {
             throw new RequestRejectedException(
                     EtcdError.NO_SPACE,
-                    "users and roles exceed their memory limit of " + (maxHeapBytes >> 20) + " MiB; delete unused users or roles");
+                    "users and roles exceed their memory limit of " + (maxHeapBytes >> 20)
+                            + " MiB; delete unused users or roles");
         }
         return gate.propose(principal, request, ResponseHeader.class);
     }
@@ -63,9 +64,9 @@ public final class AuthOperations {
     }
 
     /**
-     * Returns the password that a log entry must contain besides its hash. That is none, unless there may be members of
-     * etcd 3.4: they ignore the hash, and would let the user in with an empty password. They get the real one if they
-     * are known to be there, and otherwise one that can't be guessed.
+     * Returns the password that a log entry must contain besides its hash. It is empty unless the cluster may have etcd
+     * 3.4 members, which ignore the hash and would accept an empty password. If the cluster version shows such members,
+     * it is the real password. If the version is unknown, it is a random one.
      */
     public String passwordForLog(String password) {
         String version = member.cluster().version();

@@ -15,25 +15,27 @@ import java.util.function.LongSupplier;
 
 /**
  * Does what an operator of etcd does when the quota or the memory runs short: compacts the oldest history, lowers
- * {@code dbSize}, and disarms this member's alarm NOSPACE once there is room.
+ * {@code dbSize}, and disarms this member's NOSPACE alarm once there is free space.
  *
  * <p>Every member does this for itself, not only the leader: quotas and heaps may differ, and the leader may be etcd.
- * It proposes only what clients could, so all members stay equal. Not thread-safe.
+ * It proposes only commands that a client could send, so all members stay consistent. Not thread-safe.
  */
 public final class AutoMaintenance {
     private static final System.Logger LOG = System.getLogger(AutoMaintenance.class.getName());
 
-    /** The rest is for the writes that come before they may be compacted. */
+    /** The remaining space is headroom for writes that are too recent to be compacted. */
     private static final double COMPACT_ABOVE = 0.7;
 
     private static final double COMPACT_DOWN_TO = 0.6;
 
-    /** The size of a revision is unknown, so each step removes a part of them, and the next one looks again. */
+    /** The size of a revision is unknown, so each step compacts a fraction of the history and then measures again. */
     private static final int STEPS = 16;
 
     private static final double DISARM_BELOW = 0.9;
 
-    /** A store that fills again at once shouldn't flap, and scripts that raise the alarm expect to find it. */
+    /**
+     * The delay prevents flapping if the store fills again at once. Scripts that raise the alarm also expect to see it.
+     */
     private static final long DISARM_AFTER_NANOS = Duration.ofSeconds(15).toNanos();
 
     private final MemberContext member;
@@ -41,14 +43,14 @@ public final class AutoMaintenance {
     private final Optional<History> history;
 
     private CompletableFuture<?> proposal = CompletableFuture.completedFuture(null);
-    private boolean isShortOfRoom;
+    private boolean isLowOnSpace;
     private long nextCompactionNanos;
     private long disarmNanos;
 
     /**
-     * What may be compacted.
+     * The limit on how much history may be compacted.
      *
-     * @param minRetention how long each revision is kept at least
+     * @param minRetention the minimum time for which each revision is kept
      * @param oldRevision returns the revision that was current that long ago, or 0 if it isn't known
      */
     public record History(Duration minRetention, LongSupplier oldRevision) {}
@@ -56,7 +58,7 @@ public final class AutoMaintenance {
     /**
      * Creates the maintenance of a member.
      *
-     * @param history empty if something else compacts, or nothing should
+     * @param history empty if another mechanism compacts the history, or if compaction is disabled
      */
     public AutoMaintenance(MemberContext member, QuotaEnforcer quota, Optional<History> history, long nowNanos) {
         this.member = member;
@@ -66,7 +68,7 @@ public final class AutoMaintenance {
         this.disarmNanos = nowNanos + DISARM_AFTER_NANOS;
     }
 
-    /** Takes the next step, unless the last one is still under way. Call it about once a second. */
+    /** Runs the next step, unless the previous one is still in progress. Call it about once a second. */
     public void check(long nowNanos) {
         MvccStore store = member.store();
         Optional<Alarm> alarm = findOwnAlarm();
@@ -79,20 +81,20 @@ public final class AutoMaintenance {
         if (!proposal.isDone() || member.status().leader() == 0) {
             return;
         }
-        isShortOfRoom = quota.compactableUsage() > (isShortOfRoom ? COMPACT_DOWN_TO : COMPACT_ABOVE);
+        isLowOnSpace = quota.compactableUsage() > (isLowOnSpace ? COMPACT_DOWN_TO : COMPACT_ABOVE);
         if (nowNanos - disarmNanos >= 0) {
             start(
                     "disarming the NOSPACE alarm",
                     quota.propose(AlarmAction.DEACTIVATE, alarm.orElseThrow().member()));
-        } else if ((isShortOfRoom || alarm.isPresent()) && store.hasDeadKeys()) {
-            // They leave the memory with the next entry, and clients may write none.
+        } else if ((isLowOnSpace || alarm.isPresent()) && store.hasDeadKeys()) {
+            // Dead keys are freed when the next entry is applied, and clients may not be writing.
             start("freeing the memory of deleted keys", quota.propose(AlarmAction.GET, 0));
-        } else if (isShortOfRoom && !store.isCompacting() && nowNanos - nextCompactionNanos >= 0) {
+        } else if (isLowOnSpace && !store.isCompacting() && nowNanos - nextCompactionNanos >= 0) {
             history.ifPresent(limit -> compact(limit, nowNanos));
         }
     }
 
-    /** The alarm of a removed member has no other owner. */
+    /** Also returns the alarm of a removed member, which can no longer disarm it. */
     private Optional<Alarm> findOwnAlarm() {
         Set<Long> removed = member.cluster().removed();
         return member.applied().alarms().active().stream()

@@ -89,7 +89,7 @@ public final class ClusterOperations {
     public CompletionStage<MemberAddResponse> add(Principal principal, List<String> peerUrls, Kind kind) {
         requireFreeUrls(peerUrls, 0);
         check.ifPresent(rules -> rules.requireMayAdd(member.cluster(), kind));
-        // The ID depends on the second, so a member with these URLs that was removed a moment ago would have the same.
+        // The ID depends on the time in seconds, so it could collide with a just-removed member that had these URLs.
         long id = LongStream.iterate(clock.instant().getEpochSecond(), second -> second + 1)
                 .map(second -> ClusterIds.forAddedMember(peerUrls, second))
                 .filter(candidate -> !member.cluster().removed().contains(candidate))
@@ -120,7 +120,9 @@ public final class ClusterOperations {
                         .build());
     }
 
-    /** Promotes a learner. Only the leader knows how much of the log the learner has, so the leader decides. */
+    /**
+     * Promotes a learner. Only the leader knows how much of the log the learner has, so the leader checks the request.
+     */
     public CompletionStage<MemberPromoteResponse> promote(Principal principal, long id, String token) {
         requireMember(id);
         MemberPromoteRequest request =
@@ -324,8 +326,8 @@ public final class ClusterOperations {
     }
 
     /**
-     * The error texts with which members report that a learner wasn't promoted. Two of them differ from the texts for
-     * clients; members of etcd parse them.
+     * The error messages with which members report that a learner wasn't promoted. Two of them differ from the messages
+     * for clients; members of etcd parse them.
      */
     public static final class PromotionErrorText {
         private PromotionErrorText() {}

@@ -20,10 +20,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rejects writes to the keys that a link has copied from another site, and names their home. The link's own
- * transactions have a condition on its election, and a user who may take part in that election. Such a user could take
- * the link's place, so the guard prevents mistakes, and permissions must prevent intent. Keys below {@code sites/NAME/}
- * are ordinary keys unless a link of that name exists.
+ * Rejects writes to the keys that a link has copied from another site, and names the source site in the error. The
+ * link's own transactions are recognized by a condition on its election, and by a user who may take part in that
+ * election. Such a user could impersonate the link, so the guard prevents only mistakes; deliberate writes must be
+ * prevented with permissions. Keys with the prefix {@code sites/NAME/} are ordinary keys unless a link of that name
+ * exists.
  */
 public final class CopyGuard {
     private static final KeyRange ALL_COPIES = rangeOf(SiteKeys.COPIES);
@@ -46,7 +47,7 @@ public final class CopyGuard {
         }
     }
 
-    /** Explains a denied request if it changes a copy. The home of the copy helps more than advice about grants. */
+    /** Explains a denied request if it changes a copy. Naming the source site helps more than advice about grants. */
     public static Optional<Status> explain(MemberContext member, Rpc rpc, Object request) {
         return changedCopies(member, RequestedChanges.of(rpc, request)).stream()
                 .findFirst()
@@ -54,8 +55,9 @@ public final class CopyGuard {
     }
 
     private static Status readOnly(SiteKeys site) {
-        return Status.PERMISSION_DENIED.withDescription("the keys with the prefix " + site.copyPrefix() + " are read-only copies; change the originals in site " + site.site()
-                + ", where they do not have this prefix");
+        return Status.PERMISSION_DENIED.withDescription(
+                "the keys with the prefix " + site.copyPrefix() + " are read-only copies; change the originals in site "
+                        + site.site() + ", where they do not have this prefix");
     }
 
     private static List<SiteKeys> changedCopies(MemberContext member, RequestedChanges changes) {
@@ -89,7 +91,10 @@ public final class CopyGuard {
                 && condition.getCreateRevision() > 0;
     }
 
-    /** Whether the changes only delete, among others the state of a link, as {@code pharos sites remove} does. */
+    /**
+     * Whether the changes are only deletions and include the state of the link, as those of {@code pharos sites remove}
+     * do.
+     */
     private static boolean removesLink(RequestedChanges changes, SiteKeys site) {
         return changes.puts().isEmpty() && changes.deletions().stream().anyMatch(rangeOf(site.linkPrefix())::covers);
     }

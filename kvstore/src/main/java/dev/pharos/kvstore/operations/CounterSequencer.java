@@ -27,9 +27,10 @@ import java.util.function.Supplier;
  * Lets concurrent additions to a counter succeed in one sync of the log (ADR 44). Owner: the raft loop.
  *
  * <p>An addition is an ordinary transaction: if the key has this version and value, put the sum. The member that admits
- * it leaves those numbers open. Just before the transaction enters the log, the leader fills in what the key will be
- * after the earlier additions that are not applied yet. This is only a prediction. If it is wrong, because of another
- * write or a new leader, the condition fails and the client tries again. Correctness rests on that condition alone.
+ * it leaves the version, the value and the sum unset. Just before the transaction enters the log, the leader fills in
+ * what the key will be after the earlier additions that are not applied yet. This is only a prediction. If it is wrong,
+ * because of another write or a new leader, the condition fails and the client retries. Correctness rests on that
+ * condition alone.
  */
 public final class CounterSequencer {
     /** Up to this magnitude of the value and of the addend, no sum can overflow. */
@@ -39,7 +40,7 @@ public final class CounterSequencer {
     private static final int MAX_PENDING = 512;
 
     /**
-     * A read of a value may wait for the disk, and the raft loop must get to its heartbeats. Further additions
+     * A read of a value may wait for the disk, and must not delay the raft loop's heartbeats. Further additions
      * conflict, unless their counter is new or has pending additions.
      */
     private static final int MAX_READS_PER_ITERATION = 64;
@@ -152,7 +153,7 @@ public final class CounterSequencer {
                     view.range(RangeQuery.of(KeyRange.single(key))).kvs().get(0).value();
             return new State(entry.version(), value.toByteString());
         } catch (RuntimeException unreadable) {
-            // The store was replaced or compacted meanwhile. If it is damaged, the state machine will find that out.
+            // The store was replaced or compacted meanwhile. If it is damaged, the state machine will detect that.
             return UNKNOWN;
         }
     }

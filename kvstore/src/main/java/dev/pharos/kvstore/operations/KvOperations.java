@@ -55,7 +55,7 @@ public final class KvOperations {
     private final MemberContext member;
     private final WriteGate gate;
     private final int maxTxnOperations;
-    private final ResponseMemoryBudget answers;
+    private final ResponseMemoryBudget responseMemory;
     private final FairExecutor workers;
 
     /**
@@ -75,7 +75,7 @@ public final class KvOperations {
         this.member = member;
         this.gate = gate;
         this.maxTxnOperations = limits.maxTxnOperations();
-        this.answers = limits.responseMemory();
+        this.responseMemory = limits.responseMemory();
         this.workers = workers;
     }
 
@@ -110,19 +110,19 @@ public final class KvOperations {
     public <T> CompletionStage<T> measure(Read read, Supplier<CompletionStage<T>> reading) {
         OperationListener listener = member.listener();
         long startNanos = System.nanoTime();
-        CompletionStage<T> answer;
+        CompletionStage<T> response;
         try {
-            answer = reading.get();
+            response = reading.get();
         } catch (RuntimeException rejected) {
             listener.readFailed(read, System.nanoTime() - startNanos);
             throw rejected;
         }
-        CompletableFuture<T> future = answer.toCompletableFuture();
+        CompletableFuture<T> future = response.toCompletableFuture();
         if (future.isDone() && !future.isCompletedExceptionally()) {
             listener.readSucceeded(read, System.nanoTime() - startNanos);
-            return answer;
+            return response;
         }
-        return answer.whenComplete((result, failure) -> {
+        return response.whenComplete((result, failure) -> {
             long nanos = System.nanoTime() - startNanos;
             if (failure == null) {
                 listener.readSucceeded(read, nanos);
@@ -153,12 +153,12 @@ public final class KvOperations {
 
     /** Returns the memory budget for responses that are built as a whole. */
     public ResponseMemoryBudget responseMemory() {
-        return answers;
+        return responseMemory;
     }
 
     /** Callers in this process don't report when a response has been sent, so it only counts until it is built. */
     private MemoryReservation reservationUntilBuilt(Principal principal) {
-        MemoryReservation reservation = answers.reserve(principal.tenant());
+        MemoryReservation reservation = responseMemory.reserve(principal.tenant());
         reservation.responseSent();
         return reservation;
     }
@@ -224,7 +224,7 @@ public final class KvOperations {
         return txn(principal, request, reservationUntilBuilt(principal));
     }
 
-    /** Runs a transaction. One that only reads is not authorized here. */
+    /** Runs a transaction. A read-only transaction is not authorized here. */
     public CompletionStage<TxnResponse> txn(Principal principal, TxnRequest request, MemoryReservation reservation) {
         int operations;
         try {
@@ -238,7 +238,7 @@ public final class KvOperations {
         }
         Executor worker = workers.of(principal.tenant());
         return CompletableFuture.supplyAsync(() -> executeTxn(principal, request, reservation, worker), worker)
-                .thenCompose(answer -> answer);
+                .thenCompose(response -> response);
     }
 
     /** @param reader runs a read-only transaction once the state is fresh enough */
@@ -271,22 +271,20 @@ public final class KvOperations {
         return withMemory(reservation, bytes, () -> CompletableFuture.supplyAsync(reading, executor));
     }
 
-    /**
-     * Reserves the memory before the proposal, because this member must be able to hold what the entry makes it read.
-     */
+    /** Reserves the memory before proposing, because this member must hold the response when it applies the entry. */
     private static <T extends Message> CompletionStage<T> withMemory(
             MemoryReservation reservation, long bytes, Supplier<CompletionStage<T>> operation) {
         if (bytes > 0) {
             reservation.acquire(bytes);
         }
-        CompletionStage<T> answer;
+        CompletionStage<T> response;
         try {
-            answer = operation.get();
+            response = operation.get();
         } catch (RuntimeException rejected) {
             reservation.responseBuilt();
             throw rejected;
         }
-        return answer.whenComplete((built, failure) -> {
+        return response.whenComplete((built, failure) -> {
             boolean fits = failure != null || reservation.tryCover(built.getSerializedSize());
             reservation.responseBuilt();
             if (!fits) {
@@ -304,7 +302,7 @@ public final class KvOperations {
                     return result.response(CompactionResponse.class);
                 });
         return request.getPhysical()
-                ? applied.thenCompose(answer -> removal.join().thenApply(removed -> answer))
+                ? applied.thenCompose(response -> removal.join().thenApply(removed -> response))
                 : applied;
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Sends requests to the leader that only the leader can answer. A future fails with a {@link RequestRejectedException}
+ * Sends requests to the leader that only the leader can serve. A future fails with a {@link RequestRejectedException}
  * if the leader rejects the request, and with another exception if the leader can't be reached or has changed.
  */
 public interface LeaderClient {

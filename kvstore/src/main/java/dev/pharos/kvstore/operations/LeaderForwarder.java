@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs requests that only the leader can answer: locally if this member is the leader, otherwise on the remote leader.
+ * Runs requests that only the leader can serve: locally if this member is the leader, otherwise on the remote leader.
  * Retries while the leader changes, until the timeout of a request. Requests must be idempotent. Thread-safe.
  */
 public final class LeaderForwarder {

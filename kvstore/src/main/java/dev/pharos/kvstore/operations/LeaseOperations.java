@@ -35,7 +35,7 @@ public final class LeaseOperations {
     /** The TTL in responses about leases that don't exist. */
     public static final long NO_SUCH_LEASE = -1;
 
-    /** In place of a TTL, for a lease that can't be renewed together with others. */
+    /** Returned instead of a TTL for a lease that must be renewed in a separate request. */
     public static final long RENEW_ALONE = -1;
 
     private final MemberContext member;
@@ -46,7 +46,7 @@ public final class LeaseOperations {
 
     private final RenewalBatcher batcher = new RenewalBatcher(this::renewAll);
 
-    /** A lease without keys is open to every user, so its id must not be guessed. */
+    /** Every user may access a lease without keys, so lease ids must be unpredictable. */
     private final SecureRandom ids = new SecureRandom();
 
     public LeaseOperations(MemberContext member, LeaseRenewals renewals, WriteGate gate, LeaderForwarder leader) {
@@ -64,7 +64,7 @@ public final class LeaseOperations {
                 : request.toBuilder().setID(ids.nextLong(1, Long.MAX_VALUE)).build();
         InternalRaftRequest.Builder command = InternalRaftRequest.newBuilder().setLeaseGrant(withId);
         return gate.propose(principal, command, LeaseGrantResponse.class).thenApply(granted -> {
-            // The log names users, but only this member knows an address.
+            // The log entry contains the user, but the client's address is available only on this member.
             leases.assign(granted.getID(), principal.tenant());
             return granted;
         });
@@ -80,10 +80,10 @@ public final class LeaseOperations {
      * revision before the renewal.
      */
     public CompletionStage<LeaseKeepAliveResponse> renew(long id) {
-        return respond(member.header(), id, renewAlone(id));
+        return respond(member.header(), id, renewUnbatched(id));
     }
 
-    /** Like {@link #renew}, but may wait some milliseconds for the renewals of others, which costs much less. */
+    /** Like {@link #renew}, but may wait some milliseconds to be batched with other renewals, which is much cheaper. */
     public CompletionStage<LeaseKeepAliveResponse> renewSoon(long id) {
         if (member.reads().isImmediate()) {
             return renew(id);
@@ -94,8 +94,8 @@ public final class LeaseOperations {
                 header,
                 id,
                 batcher.renew(id)
-                        .thenCompose(
-                                ttl -> ttl == RENEW_ALONE ? renewAlone(id) : CompletableFuture.completedFuture(ttl)));
+                        .thenCompose(ttl ->
+                                ttl == RENEW_ALONE ? renewUnbatched(id) : CompletableFuture.completedFuture(ttl)));
     }
 
     private static CompletionStage<LeaseKeepAliveResponse> respond(
@@ -107,7 +107,7 @@ public final class LeaseOperations {
                 .build());
     }
 
-    private CompletionStage<Long> renewAlone(long id) {
+    private CompletionStage<Long> renewUnbatched(long id) {
         return leader.call(
                 () -> renewAsLeader(id),
                 remote -> leader.client().renew(remote, id).thenApply(LeaseKeepAliveResponse::getTTL));
@@ -155,8 +155,8 @@ public final class LeaseOperations {
                 () -> timeToLiveAsLeader(request),
                 remote -> leader.client()
                         .timeToLive(remote, request)
-                        .thenApply(answer ->
-                                answer.toBuilder().setHeader(member.header()).build()));
+                        .thenApply(forwarded ->
+                                forwarded.toBuilder().setHeader(member.header()).build()));
     }
 
     /** Returns the remaining TTL if this member is the leader, which alone knows the deadlines; fails otherwise. */

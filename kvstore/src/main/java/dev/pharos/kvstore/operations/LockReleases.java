@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  * The releases of locks that this member has recently seen in its log, committed or not (ADR 43). Thread-safe.
  *
  * <p>A release is an ordinary transaction that deletes the holder's keys, with a mark that etcd ignores. It proves that
- * the holder has left its critical section for good. That stays true if the entry is never committed, and it cannot
+ * the holder has left its critical section permanently. That stays true if the entry is never committed, and it cannot
  * apply to a later contender, because it names the create revision. Forgetting a release is safe, too: the next holder
  * then waits for the commit.
  */

@@ -47,15 +47,16 @@ import org.jspecify.annotations.Nullable;
  * The contenders for locks and elections that wait on this member until their key is the oldest of its queue.
  * Thread-safe.
  *
- * <p>The contenders of one queue form a {@link Line}. The line finds the oldest key of the queue, grants the turn to
- * whoever has no older key before it, and sleeps until a key that blocks the others changes or is
- * {@linkplain LockReleases released}. Each {@link Wait} only sleeps on its own key, to fail when that is deleted.
+ * <p>The contenders of one queue form a {@link WaitGroup}. The group finds the oldest key of the queue, grants the turn
+ * to each contender that has no older key before it, and sleeps until a blocking key changes or is
+ * {@linkplain LockReleases released}. Each {@link Wait} sleeps only on its own key, so that it fails when that key is
+ * deleted.
  *
  * <p>The index is ordered by key and not by age, so finding the oldest key takes a scan of the queue. But keys enter a
- * queue only at its end. A line therefore keeps the oldest keys of a scan, about two for each of its contenders, and
+ * queue only at its end. A group therefore keeps the oldest keys of a scan, about two for each of its contenders, and
  * scans again only when all of them are gone. The cost of a hand-over is thus independent of the number of contenders.
  *
- * <p>A sleeper knows a key by the position of its newest record, which the next event of the key names as its
+ * <p>A sleeper identifies a key by the position of its newest record, which the next event of the key names as its
  * {@linkplain Event#previous previous} one. The thread that sees the event or the release hands the lock over itself,
  * as far as that is quick, and leaves the rest to the workers of the contenders' tenants.
  */
@@ -71,7 +72,7 @@ public final class LockWaiters implements ChangeBatchListener {
     /** One change may wake any number of sleepers, and one release may let any number of readers in. */
     private static final int MAX_QUICK_STEPS = 16;
 
-    /** Together, these keep what a line remembers of other keys below the memory that its calls are charged for. */
+    /** Together, these keep a group's cache of other keys smaller than the memory that its calls are charged for. */
     private static final int KNOWN_KEYS_PER_WAIT = 2;
 
     private static final int MAX_KNOWN_KEY_BYTES = 256;
@@ -94,17 +95,18 @@ public final class LockWaiters implements ChangeBatchListener {
     }
 
     /**
-     * Users have separate lines, because the slow steps of a line wait behind the other work of one of its contenders.
-     * The order keeps a lookup quick even if a client chooses names with equal hash codes.
+     * Users have separate groups, because the slow steps of a group queue behind the other work of one of its
+     * contenders. The order keeps a lookup quick even if a client chooses names with equal hash codes.
      */
-    private record LineId(QueueMembership queue, Freshness freshness, String user) implements Comparable<LineId> {
-        private static final Comparator<LineId> ORDER = Comparator.comparing(LineId::user)
-                .thenComparing(LineId::freshness)
+    private record WaitGroupId(QueueMembership queue, Freshness freshness, String user)
+            implements Comparable<WaitGroupId> {
+        private static final Comparator<WaitGroupId> ORDER = Comparator.comparing(WaitGroupId::user)
+                .thenComparing(WaitGroupId::freshness)
                 .thenComparing(id -> id.queue().name())
                 .thenComparing(id -> id.queue().parts(), Comparators.lexicographical(Comparator.<Bytes>naturalOrder()));
 
         @Override
-        public int compareTo(LineId other) {
+        public int compareTo(WaitGroupId other) {
             return ORDER.compare(this, other);
         }
 
@@ -122,31 +124,31 @@ public final class LockWaiters implements ChangeBatchListener {
     private final Map<SubRevision, Set<Sleeper>> sleeping = new HashMap<>();
 
     @GuardedBy("this")
-    private final Map<LineId, Line> lines = new HashMap<>();
+    private final Map<WaitGroupId, WaitGroup> waitGroups = new HashMap<>();
 
     private volatile boolean isStopped;
 
     /**
      * Creates the waits of a member.
      *
-     * @param fanOut passes large numbers of waits to their workers, which would hold up the member's own threads
+     * @param fanOut passes large numbers of waits to their workers, a task that would block the member's own threads
      */
     public LockWaiters(Executor fanOut) {
         this.fanOut = fanOut;
     }
 
     /**
-     * Waits for a contender's turn; cancel the future to give up. It doesn't check permissions.
+     * Waits for a contender's turn; cancel the future to stop waiting. It doesn't check permissions.
      *
      * @param freshness with {@link Freshness#LINEARIZABLE}, a current read shows the key as the oldest, as etcd's lock
      *     service promises. Otherwise older keys may still exist if their holders have released them
-     * @param workers run what would hold up the member's own threads
+     * @param workers run the steps that would block the member's own threads
      * @return the revision at which the key had its turn; fails with LOCK_SESSION_EXPIRED if the key is deleted
      */
     public CompletableFuture<Long> await(
             KvOperations kv, Contender contender, Freshness freshness, Tenant tenant, FairExecutor workers) {
         String user = tenant.kind() == Tenant.Kind.USER ? tenant.name() : "";
-        Wait wait = new Wait(kv, contender, new LineId(contender.queue(), freshness, user), workers.of(tenant));
+        Wait wait = new Wait(kv, contender, new WaitGroupId(contender.queue(), freshness, user), workers.of(tenant));
         whenDone(wait.turn, (revision, failure) -> leave(wait));
         wait.run(wait::resume);
         return wait.turn;
@@ -173,7 +175,7 @@ public final class LockWaiters implements ChangeBatchListener {
         resumeOnWorkers(allSleepers());
     }
 
-    /** Ends all waits with STOPPED, also later ones. */
+    /** Fails all current and future waits with STOPPED. */
     public void stop() {
         isStopped = true;
         allWaits().forEach(wait -> wait.fail(EtcdError.STOPPED));
@@ -232,7 +234,9 @@ public final class LockWaiters implements ChangeBatchListener {
     }
 
     private synchronized List<Wait> allWaits() {
-        return lines.values().stream().flatMap(line -> line.waits.stream()).toList();
+        return waitGroups.values().stream()
+                .flatMap(waitGroup -> waitGroup.waits.stream())
+                .toList();
     }
 
     private synchronized void sleep(Sleeper sleeper, List<SubRevision> records) {
@@ -242,7 +246,7 @@ public final class LockWaiters implements ChangeBatchListener {
         }
     }
 
-    /** Returns whether it was sleeping. The caller is then the only one that may resume it. */
+    /** Returns whether the sleeper was asleep. The caller is then the only one that may resume it. */
     private synchronized boolean tryWake(Sleeper sleeper) {
         List<SubRevision> records = sleeper.records;
         sleeper.records = List.of();
@@ -255,46 +259,46 @@ public final class LockWaiters implements ChangeBatchListener {
         return !records.isEmpty();
     }
 
-    /** Lets a wait sleep on its own key, and adds it to its line. Returns the line if the caller must resume it. */
-    private synchronized @Nullable Line join(Wait wait, IndexEntry own) {
+    /** Lets a wait sleep on its own key, and adds it to its group. Returns the group if the caller must resume it. */
+    private synchronized @Nullable WaitGroup join(Wait wait, IndexEntry own) {
         if (wait.turn.isDone()) {
             return null;
         }
         sleep(wait, List.of(newestRecord(own)));
-        Line known = lines.get(wait.lineId);
-        Line line = known == null ? new Line(wait.lineId, wait.kv) : known;
-        lines.put(wait.lineId, line);
-        // What blocks the first wait of a sleeping line also blocks all that come after it.
-        boolean isNewFirst = line.waits.add(wait) && line.waits.first() == wait;
-        return known == null || (isNewFirst && tryWake(line)) ? line : null;
+        WaitGroup known = waitGroups.get(wait.groupId);
+        WaitGroup waitGroup = known == null ? new WaitGroup(wait.groupId, wait.kv) : known;
+        waitGroups.put(wait.groupId, waitGroup);
+        // A key that blocks the first wait of a sleeping group also blocks all later waits.
+        boolean isNewFirst = waitGroup.waits.add(wait) && waitGroup.waits.first() == wait;
+        return known == null || (isNewFirst && tryWake(waitGroup)) ? waitGroup : null;
     }
 
     private synchronized void leave(Wait wait) {
         tryWake(wait);
-        Line line = lines.get(wait.lineId);
-        // A line that is awake belongs to another thread, which does the same before it lets the line sleep.
-        if (line != null && line.waits.remove(wait) && !line.records.isEmpty()) {
-            line.forgetSurplusKeys();
-            if (endIfEmpty(line)) {
-                tryWake(line);
+        WaitGroup waitGroup = waitGroups.get(wait.groupId);
+        // An awake group is owned by another thread, which does this cleanup before the group sleeps.
+        if (waitGroup != null && waitGroup.waits.remove(wait) && !waitGroup.records.isEmpty()) {
+            waitGroup.forgetSurplusKeys();
+            if (endIfEmpty(waitGroup)) {
+                tryWake(waitGroup);
             }
         }
     }
 
-    /** No other thread may own the line. */
+    /** No other thread may own the group. */
     @GuardedBy("this")
-    private boolean endIfEmpty(Line line) {
-        if (line.waits.isEmpty()) {
-            lines.remove(line.id, line);
+    private boolean endIfEmpty(WaitGroup waitGroup) {
+        if (waitGroup.waits.isEmpty()) {
+            waitGroups.remove(waitGroup.id, waitGroup);
         }
-        return line.waits.isEmpty();
+        return waitGroup.waits.isEmpty();
     }
 
     private static SubRevision newestRecord(IndexEntry entry) {
         return new SubRevision(entry.modifiedRevision(), entry.modifiedSub());
     }
 
-    /** A change is in the store's view before it is published here, so a sleeper sees it in one way or the other. */
+    /** A change is in the store's view before it is published here, so a sleeper cannot miss it. */
     private static boolean hasChanged(IndexEntry entry, ReadView now) {
         IndexEntry current = now.entry(entry.key());
         return current == null || current.modifiedRevision() != entry.modifiedRevision();
@@ -305,7 +309,7 @@ public final class LockWaiters implements ChangeBatchListener {
         return entry != null && entry.isLive() && entry.createRevision() == createRevision ? entry : null;
     }
 
-    /** Something that is either asleep on some records, or is being resumed by exactly one thread. */
+    /** A task that is either asleep on some records, or is being resumed by exactly one thread. */
     private abstract class Sleeper {
         /** Empty unless it sleeps. Guarded by the outer object. */
         List<SubRevision> records = List.of();
@@ -326,14 +330,14 @@ public final class LockWaiters implements ChangeBatchListener {
         /** Runs a step on this thread if it is quick. */
         void run(Runnable step) {
             if (isQuick) {
-                runHere(step);
+                runInline(step);
             } else {
                 onWorker(step);
             }
         }
 
-        /** A wait that neither sleeps nor ends would block its lock. */
-        private void runHere(Runnable step) {
+        /** Fails the sleeper if the step throws, because an abandoned wait would block its lock. */
+        private void runInline(Runnable step) {
             try {
                 step.run();
             } catch (RuntimeException failure) {
@@ -345,7 +349,7 @@ public final class LockWaiters implements ChangeBatchListener {
             try {
                 Executor worker = worker();
                 if (worker != null) {
-                    worker.execute(() -> runHere(step));
+                    worker.execute(() -> runInline(step));
                 }
             } catch (RejectedExecutionException busyOrStopped) {
                 if (isStopped) {
@@ -365,16 +369,16 @@ public final class LockWaiters implements ChangeBatchListener {
     private final class Wait extends Sleeper {
         final KvOperations kv;
         final Contender contender;
-        final LineId lineId;
+        final WaitGroupId groupId;
         final Executor worker;
         final long number = lastNumber.incrementAndGet();
         final CompletableFuture<Long> turn = new CompletableFuture<>();
 
-        Wait(KvOperations kv, Contender contender, LineId lineId, Executor worker) {
-            super(lineId.bytes() + contender.key().length());
+        Wait(KvOperations kv, Contender contender, WaitGroupId groupId, Executor worker) {
+            super(groupId.bytes() + contender.key().length());
             this.kv = kv;
             this.contender = contender;
-            this.lineId = lineId;
+            this.groupId = groupId;
             this.worker = worker;
         }
 
@@ -399,9 +403,9 @@ public final class LockWaiters implements ChangeBatchListener {
                 fail(EtcdError.LOCK_SESSION_EXPIRED);
                 return;
             }
-            Line line = join(this, own);
-            if (line != null) {
-                line.run(line::resume);
+            WaitGroup waitGroup = join(this, own);
+            if (waitGroup != null) {
+                waitGroup.run(waitGroup::resume);
             }
             if (isStopped) {
                 fail(EtcdError.STOPPED);
@@ -412,7 +416,7 @@ public final class LockWaiters implements ChangeBatchListener {
 
         /** No older key is left, and none can appear. Only the contender's own key may have been deleted meanwhile. */
         void grant() {
-            if (lineId.freshness() == Freshness.LINEARIZABLE) {
+            if (groupId.freshness() == Freshness.LINEARIZABLE) {
                 whenCurrent(this::complete);
             } else {
                 complete();
@@ -450,9 +454,9 @@ public final class LockWaiters implements ChangeBatchListener {
         }
     }
 
-    /** The waits of one queue. It is in {@link #lines} until the thread that owns it finds it empty. */
-    private final class Line extends Sleeper {
-        final LineId id;
+    /** The waits of one queue. The group stays in {@link #waitGroups} until its owner thread finds it empty. */
+    private final class WaitGroup extends Sleeper {
+        final WaitGroupId id;
         final KvOperations kv;
 
         /** Guarded by the outer object. */
@@ -462,7 +466,7 @@ public final class LockWaiters implements ChangeBatchListener {
         /** The oldest keys at the last scan, in the order of their age and without a gap. */
         private final Deque<IndexEntry> oldestKeys = new ArrayDeque<>();
 
-        Line(LineId id, KvOperations kv) {
+        WaitGroup(WaitGroupId id, KvOperations kv) {
             super(id.bytes());
             this.id = id;
             this.kv = kv;
@@ -573,7 +577,7 @@ public final class LockWaiters implements ChangeBatchListener {
             }
         }
 
-        /** A slow step is the work of the contender whose turn comes next. */
+        /** A slow step runs on the worker of the contender whose turn comes next. */
         @Override
         @Nullable
         Executor worker() {
@@ -595,7 +599,7 @@ public final class LockWaiters implements ChangeBatchListener {
         }
     }
 
-    /** Collects the oldest keys of a queue, and the key directly before the first wait of a line. */
+    /** Collects the oldest keys of a queue, and the key directly before the first wait of a group. */
     private static final class Scan {
         private static final Comparator<IndexEntry> BY_AGE = Comparator.comparingLong(IndexEntry::createRevision);
 
@@ -632,7 +636,7 @@ public final class LockWaiters implements ChangeBatchListener {
             }
         }
 
-        /** Returns none if the first wait is further back, because its line then rather sleeps on the predecessor. */
+        /** Returns no keys if the first wait is further back in the queue. Its group then sleeps on the predecessor. */
         List<IndexEntry> keysToRemember() {
             List<IndexEntry> keys = oldest.stream()
                     .filter(key -> key.createRevision() < gap)

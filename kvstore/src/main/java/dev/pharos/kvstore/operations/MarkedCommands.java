@@ -12,7 +12,7 @@ import java.util.Optional;
  * outermost fields of a command, so no request of a client can forge such a mark.
  */
 final class MarkedCommands {
-    /** Bounds what the members remember of such commands, and the time that they take on the raft loop. */
+    /** Bounds the memory that members keep for such commands, and their processing time on the raft loop. */
     static final int MAX_BYTES = 2048;
 
     private MarkedCommands() {}

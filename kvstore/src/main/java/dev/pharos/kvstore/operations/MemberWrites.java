@@ -104,7 +104,7 @@ public final class MemberWrites implements LeaseProposals {
     /**
      * Publishes the name and the client URLs of a member.
      *
-     * @param lowestVersion the lowest version that any member speaks
+     * @param lowestVersion the lowest version of any member
      */
     public CompletableFuture<AppliedResult> publishAttributes(
             long member, String name, List<String> clientUrls, String lowestVersion) {
@@ -124,7 +124,7 @@ public final class MemberWrites implements LeaseProposals {
     /**
      * Sets the cluster version, {@code X.Y.Z}.
      *
-     * @param lowestVersion the lowest version that any member speaks
+     * @param lowestVersion the lowest version of any member
      */
     public CompletableFuture<AppliedResult> setClusterVersion(String version, String lowestVersion) {
         return EtcdVersions.isBelow(lowestVersion, MIN_VERSION_FOR_V3_REQUESTS)

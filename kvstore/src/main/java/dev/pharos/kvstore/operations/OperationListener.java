@@ -24,7 +24,7 @@ public interface OperationListener {
     /** An expired lease was revoked. */
     default void leaseExpired() {}
 
-    /** This member, as the leader, has promoted a learner or refused to. */
+    /** This member, as the leader, has promoted a learner or rejected the promotion. */
     default void learnerPromoted() {}
 
     default void promotionRejected(String reason) {}

@@ -39,8 +39,8 @@ import java.util.function.Consumer;
 /**
  * Chooses and claims the items of work queues for their consumers, see {@code pharospb.Queues}. Thread-safe.
  *
- * <p>Only the conditions of the transaction make a claim exclusive. What this class remembers merely keeps the callers
- * of one member from choosing the same items.
+ * <p>Only the conditions of the transaction make a claim exclusive. The state of this class only keeps the callers of
+ * one member from choosing the same items.
  */
 public final class QueueClaims {
     private static final long MAX_WAIT_MILLIS = 100;
@@ -48,10 +48,10 @@ public final class QueueClaims {
     /** These bound the work of one call on its event loop. */
     private static final int MAX_SKIPPED_ITEMS = 256;
 
-    private static final int MAX_LOOKS = 3;
+    private static final int MAX_SCANS = 3;
     private static final int MAX_ID_BYTES = 64;
 
-    /** The keys of the items whose claims are on their way through the log. */
+    /** The keys of the items whose claims are proposed but not applied yet. */
     private final Set<Bytes> chosen = ConcurrentHashMap.newKeySet();
 
     /** The calls that wait, in the order of their arrival, by the prefix of their items. */
@@ -59,16 +59,16 @@ public final class QueueClaims {
     private final Map<Bytes, Set<Call>> waiting = new HashMap<>();
 
     /**
-     * Starts a call, whose permissions and lengths are checked. Completing the future ends a wait.
+     * Starts a call whose permissions and lengths have already been checked. Completing the future ends a wait.
      *
      * @param loop the current thread, which runs all steps
      */
     public CompletableFuture<ClaimResponse> claim(
             KvOperations kv, Principal principal, ClaimRequest request, ScheduledExecutorService loop) {
         Call call = new Call(kv, principal, request, loop);
-        call.after(kv.awaitFreshness(Freshness.LINEARIZABLE), fresh -> call.look());
-        // If the caller gives up, its items must not stay reserved for a proposal that may be lost.
-        whenDone(call.response, (response, failure) -> call.unchoose(), loop);
+        call.after(kv.awaitFreshness(Freshness.LINEARIZABLE), fresh -> call.scan());
+        // If the caller cancels, its items must not stay reserved for a proposal that may be lost.
+        whenDone(call.response, (response, failure) -> call.releaseChosen(), loop);
         return call.response;
     }
 
@@ -76,7 +76,7 @@ public final class QueueClaims {
     public synchronized void published(ChangeBatch batch) {
         for (int index = 0; index < batch.events().size() && !waiting.isEmpty(); index++) {
             Event event = batch.events().get(index);
-            Set<Call> calls = event.kind() == Event.Kind.PUT ? waiting.get(folderOf(event.key())) : null;
+            Set<Call> calls = event.kind() == Event.Kind.PUT ? waiting.get(prefixOf(event.key())) : null;
             if (calls != null) {
                 Call first = calls.iterator().next();
                 remove(first);
@@ -85,7 +85,7 @@ public final class QueueClaims {
         }
     }
 
-    private static Bytes folderOf(Bytes key) {
+    private static Bytes prefixOf(Bytes key) {
         int end = key.length();
         while (end > 0 && key.length() - end <= MAX_ID_BYTES && key.byteAt(end - 1) != '/') {
             end--;
@@ -114,7 +114,7 @@ public final class QueueClaims {
         private final KeyRange items;
         private final CompletableFuture<ClaimResponse> response = new CompletableFuture<>();
         private final List<IndexEntry> taken = new ArrayList<>();
-        private int looks;
+        private int scans;
 
         Call(KvOperations kv, Principal principal, ClaimRequest request, ScheduledExecutorService loop) {
             this.kv = kv;
@@ -125,8 +125,8 @@ public final class QueueClaims {
             this.items = KeyRange.prefix(key(QueuePrefixes.ITEMS, Bytes.EMPTY));
         }
 
-        private Bytes key(String folder, Bytes id) {
-            return name.concat(Bytes.fromUtf8(folder)).concat(id);
+        private Bytes key(String prefix, Bytes id) {
+            return name.concat(Bytes.fromUtf8(prefix)).concat(id);
         }
 
         private Bytes idOf(Bytes itemKey) {
@@ -140,10 +140,10 @@ public final class QueueClaims {
             });
         }
 
-        void look() {
-            unchoose();
+        void scan() {
+            releaseChosen();
             ReadView view = kv.view();
-            boolean isAtEnd = looks++ < MAX_LOOKS && !response.isDone() && !hasDueItems(view) && choose(view);
+            boolean isAtEnd = scans++ < MAX_SCANS && !response.isDone() && !hasDueItems(view) && choose(view);
             if (!taken.isEmpty()) {
                 commit();
             } else if (isAtEnd && request.getWaitMillis() != 0) {
@@ -158,7 +158,7 @@ public final class QueueClaims {
             return view.count(KeyRange.from(key(QueuePrefixes.DELAYED, Bytes.EMPTY), end)) > 0;
         }
 
-        /** Takes the first free items, and never passes over one. Returns whether it has seen the end of the queue. */
+        /** Takes the first free items, and never skips a free one. Returns whether it reached the end of the queue. */
         private boolean choose(ReadView view) {
             long wanted = Math.min(Integer.toUnsignedLong(request.getCount()), Multiplexing.MAX_CLAIM_ITEMS);
             long bytes = 0;
@@ -183,7 +183,7 @@ public final class QueueClaims {
             return true;
         }
 
-        /** Another call may have claimed the item, and let go of it, since the view was taken. */
+        /** Another call may have claimed the item, and removed it from the chosen set, since the view was taken. */
         private boolean tryChoose(Bytes key) {
             if (!chosen.add(key)) {
                 return false;
@@ -195,7 +195,7 @@ public final class QueueClaims {
             return true;
         }
 
-        void unchoose() {
+        void releaseChosen() {
             taken.forEach(item -> chosen.remove(item.key()));
             taken.clear();
         }
@@ -213,7 +213,7 @@ public final class QueueClaims {
                 timer.cancel(false);
                 remove(this);
             });
-            // An item that has come since the look has woken nobody.
+            // An item that was added since the scan has not woken any call.
             if (kv.member().store().view().count(items) > seen.count(items)) {
                 respondEmpty(true);
             }
@@ -236,7 +236,7 @@ public final class QueueClaims {
                 if (result.getSucceeded()) {
                     response.complete(responseOf(result));
                 } else {
-                    look();
+                    scan();
                 }
             });
         }

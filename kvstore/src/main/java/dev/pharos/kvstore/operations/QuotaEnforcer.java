@@ -31,13 +31,13 @@ import java.util.stream.Stream;
 
 /**
  * Enforces the backend quota, and the share of the heap for keys and leases: rejects writes that would exceed one of
- * them, and raises the NOSPACE alarm. Unlike etcd's, the quota limits the size in use, so nobody has to defragment.
+ * them, and raises the NOSPACE alarm. Unlike etcd's, the quota limits the size in use, so no defragmentation is needed.
  */
 public final class QuotaEnforcer {
     private static final long PAIR_OVERHEAD_BYTES = 256;
     private static final long LEASE_BYTES = 64;
 
-    /** About what a key, without its own bytes, or a lease takes of the heap. */
+    /** The approximate heap for a lease, or for a key in addition to its bytes. */
     private static final long ENTRY_HEAP_BYTES = 64;
 
     private static final long MIB = 1 << 20;
@@ -57,9 +57,9 @@ public final class QuotaEnforcer {
     private final SpaceReserve memoryReserve;
 
     /** Whether the reason of the alarm that is being raised has been logged. */
-    private final AtomicBoolean explained = new AtomicBoolean();
+    private final AtomicBoolean hasLoggedReason = new AtomicBoolean();
 
-    /** The long keys that tenants have created through this member. The store doesn't know whose keys they are. */
+    /** The long keys that tenants have created through this member. The store does not record who wrote a key. */
     private final Cache<Tenant, AtomicLong> createdLongKeyBytes = Caffeine.newBuilder()
             .expireAfterWrite(Duration.ofDays(1))
             .maximumSize(10_000)
@@ -73,7 +73,7 @@ public final class QuotaEnforcer {
      *
      * @param quotaBytes the quota; 0 or less for none
      * @param heapShareBytes the heap that the key index and the leases may use
-     * @param hasReserve whether heavy writers are refused before the store is full
+     * @param hasReserve whether heavy writers are rejected before the store is full
      */
     public QuotaEnforcer(MemberContext member, long quotaBytes, long heapShareBytes, boolean hasReserve) {
         this.member = member;
@@ -95,7 +95,7 @@ public final class QuotaEnforcer {
             return proposal.get();
         }
         // The alarm would reject the command when it is applied, so it needs no log entry.
-        if (isClosed()) {
+        if (isBlockedByAlarm()) {
             throw new RequestRejectedException(EtcdError.NO_SPACE);
         }
         Supplier<ByteString> key = () -> firstPutKey(command);
@@ -157,12 +157,15 @@ public final class QuotaEnforcer {
                 .orElse(ByteString.EMPTY);
     }
 
-    /** Returns the part of the quota or of the keys' memory that is used, whichever is larger. */
+    /** Returns the fraction of the quota or of the keys' memory that is used, whichever is larger. */
     double usage() {
         return Math.max(quotaUsage(), memoryUsage());
     }
 
-    /** Like {@link #usage}, without what no compaction frees: leases, and an index that has few deleted keys. */
+    /**
+     * Like {@link #usage}, but ignores memory that a compaction cannot free: leases, and an index that has few deleted
+     * keys.
+     */
     double compactableUsage() {
         return Math.max(quotaUsage(), member.store().deletedKeyShare() < MIN_DELETED_KEY_SHARE ? 0 : indexUsage());
     }
@@ -181,7 +184,7 @@ public final class QuotaEnforcer {
         return quotaBytes <= 0 ? 0 : (double) member.store().usedBytes() / quotaBytes;
     }
 
-    /** Returns the part of their share of the heap that keys and leases use. */
+    /** Returns the fraction of their share of the heap that keys and leases use. */
     public double memoryUsage() {
         return 1 - (double) freeHeapBytes() / heapShareBytes;
     }
@@ -191,14 +194,14 @@ public final class QuotaEnforcer {
     }
 
     /** A CORRUPT alarm takes precedence, because its error is reported first. */
-    private boolean isClosed() {
-        Set<Alarm> standing = member.applied().alarms().active();
-        return !standing.isEmpty()
-                && standing.contains(new Alarm(member.memberId(), Kind.NOSPACE))
+    private boolean isBlockedByAlarm() {
+        Set<Alarm> active = member.applied().alarms().active();
+        return !active.isEmpty()
+                && active.contains(new Alarm(member.memberId(), Kind.NOSPACE))
                 && !member.applied().alarms().isActive(Kind.CORRUPT);
     }
 
-    /** Raises the alarm if keys that came by way of other members, with larger heaps, leave no memory here. */
+    /** Raises the alarm if keys written through members with larger heaps have exhausted this member's memory. */
     public void checkMemory() {
         if (!hasMemory()) {
             CompletionStage<Void> unused = check(1);
@@ -223,8 +226,8 @@ public final class QuotaEnforcer {
     }
 
     /**
-     * Runs a write that creates long keys, unless that could raise the alarm for all: the second half of the memory is
-     * closed to a tenant whose long keys are more than a quarter of what is free.
+     * Runs a write that creates long keys, unless that could raise the alarm for all clients. Once half of the memory
+     * is used, a tenant is rejected if its long keys exceed a quarter of the free memory.
      */
     private <T> CompletionStage<T> withLongKeys(Tenant tenant, long bytes, Supplier<CompletionStage<T>> write) {
         if (bytes == 0) {
@@ -235,8 +238,9 @@ public final class QuotaEnforcer {
         if (free < heapShareBytes / 2 && created.get() + bytes > free / 4) {
             throw new RequestRejectedException(
                     EtcdError.NO_SPACE,
-                    "the memory for keys is more than half full, and " + tenant + " has used its share for keys longer than "
-                            + LONG_KEY_BYTES + " bytes; use shorter keys, delete keys, or increase PHAROS_HEAP");
+                    "the memory for keys is more than half full, and " + tenant
+                            + " has used its share for keys longer than " + LONG_KEY_BYTES
+                            + " bytes; use shorter keys, delete keys, or increase PHAROS_HEAP");
         }
         CompletionStage<T> result = write.get();
         created.addAndGet(bytes);
@@ -252,17 +256,17 @@ public final class QuotaEnforcer {
         if (hasRaisedAlarm()) {
             return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NO_SPACE));
         }
-        // A new member may have replayed a flood, and not yet the compaction that followed it.
+        // A new member may have replayed a burst of writes, but not yet the compaction that followed it.
         if (member.store().isCompacting()) {
-            return CompletableFuture.failedFuture(
-                    new RequestRejectedException(EtcdError.NO_SPACE, "a compaction is freeing space; retry the request later"));
+            return CompletableFuture.failedFuture(new RequestRejectedException(
+                    EtcdError.NO_SPACE, "a compaction is freeing space; retry the request later"));
         }
         if (!hasMemory && member.store().hasDeadKeys()) {
             // Dead keys leave the index when the next entries are applied. This entry has no other effect.
             return propose(AlarmAction.GET).thenCompose(fewer -> check(cost));
         }
         if (!hasMemory) {
-            explain();
+            logMemoryExhausted();
         }
         return propose(AlarmAction.ACTIVATE).thenApply(raised -> {
             throw new RequestRejectedException(EtcdError.NO_SPACE);
@@ -276,17 +280,19 @@ public final class QuotaEnforcer {
     CompletionStage<?> propose(AlarmAction action, long raisedBy) {
         return member.ownWrites()
                 .alarm(action, AlarmType.NOSPACE, raisedBy)
-                .whenComplete((raised, failure) -> explained.set(false));
+                .whenComplete((raised, failure) -> hasLoggedReason.set(false));
     }
 
-    private void explain() {
-        if (explained.compareAndSet(false, true)) {
+    private void logMemoryExhausted() {
+        if (hasLoggedReason.compareAndSet(false, true)) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "no memory for more keys: the key index uses "
                             + member.store().indexBytes() / MIB
                             + " MiB and leases use "
-                            + member.applied().leases().heapBytes() / MIB + " MiB of their shared limit of " + heapShareBytes / MIB + " MiB; delete keys and compact the history, or restart with a larger PHAROS_HEAP");
+                            + member.applied().leases().heapBytes() / MIB + " MiB of their shared limit of "
+                            + heapShareBytes / MIB
+                            + " MiB; delete keys and compact the history, or restart with a larger PHAROS_HEAP");
         }
     }
 

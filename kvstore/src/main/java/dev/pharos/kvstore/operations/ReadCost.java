@@ -46,7 +46,7 @@ public final class ReadCost {
         return query.sort().target() == SortTarget.KEY && query.sort().order() != SortOrder.DESCEND;
     }
 
-    /** Returns whether the index alone can answer the query. */
+    /** Returns whether the index alone can serve the query. */
     public static boolean isLookup(RangeQuery query, ReadView view) {
         return query.content() == Content.COUNT_ONLY && isNewest(query, view);
     }
@@ -66,7 +66,7 @@ public final class ReadCost {
         return view.pairBytes(range, 0) + view.count(range) * BYTES_PER_PAIR;
     }
 
-    /** Returns at least the memory of a query's result. */
+    /** Returns an upper bound for the memory of a query's result. */
     public static long bytes(RangeQuery query, ReadView view) {
         if (query.content() == Content.COUNT_ONLY) {
             return 0;
@@ -86,7 +86,7 @@ public final class ReadCost {
         return largest(query, view, max, isPrefixOfRange ? max : count) + max * BYTES_PER_PAIR;
     }
 
-    /** A future revision may be there when a write is applied. */
+    /** A future revision is not treated as past, because it may exist by the time a write is applied. */
     private static boolean isPast(RangeQuery query, ReadView view) {
         return query.revision() > 0 && query.revision() < view.revision();
     }
@@ -148,7 +148,7 @@ public final class ReadCost {
         return Math.min(wanted * largest, wanted * usual + excess);
     }
 
-    /** The index knows nothing about old values, so all that have been replaced since may be in a sorted result. */
+    /** The index has no sizes of old values, so every value replaced since then may be in a sorted result. */
     private static long bytesInThePast(RangeQuery query, ReadView view) {
         RangeQuery unsorted =
                 query.withSort(Sort.BY_KEY).withContent(readsValues(query) ? Content.PAIRS : query.content());

@@ -105,7 +105,9 @@ public final class ResponseMemoryBudget {
             return true;
         }
 
-        /** Charges what a response has beyond its estimate, because writes came first. Returns whether that fits. */
+        /**
+         * Charges the excess if concurrent writes made a response larger than its estimate. Returns whether it fits.
+         */
         synchronized boolean tryCover(long actualBytes) {
             if (sent || actualBytes <= Math.max(reservedBytes, UNCOUNTED_BYTES)) {
                 return true;

@@ -19,9 +19,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the last part of the quota, or of the keys' memory, for those who write little, so that one client can't raise
- * the alarm NOSPACE for all. There, a writer is refused if it has lately written more than twice what is free. So each
- * flood leaves a third of the room that it has found (dynamic thresholds, as in {@code FairBudget}).
+ * Reserves the last part of the quota, or of the memory for keys, for light writers, so that one client cannot raise
+ * the NOSPACE alarm for all. Within the reserve, a writer is rejected if it has recently written more than twice the
+ * free space. Each heavy writer thus leaves a third of the space that was free (dynamic thresholds, as in
+ * {@code FairBudget}).
  *
  * <p>It counts only what is written through this member, and only while the store is more than half full. Thread-safe.
  */
@@ -30,27 +31,27 @@ final class SpaceReserve {
 
     private static final double RESERVED_ABOVE = 0.85;
 
-    /** For a client without a user of its own that writes into ever new folders. */
-    private static final double ALL_FOLDERS_ABOVE = 0.97;
+    /** The threshold for a client that has no user of its own and keeps writing to new prefixes. */
+    private static final double ALL_PREFIXES_ABOVE = 0.97;
 
     private static final double RELEASED_BELOW = 0.8;
 
     /** A smaller quota would have a reserve that one request can jump over. */
     private static final long MIN_QUOTA_BYTES = 10 << 20;
 
-    /** Older writes can be compacted. */
-    private static final Duration MEMORY = Duration.ofHours(1);
+    /** The time constant with which a writer's sum decays. Older writes can be compacted. */
+    private static final Duration DECAY_TIME = Duration.ofHours(1);
 
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_WRITERS = 10_000;
-    private static final int MAX_FOLDER_BYTES = 64;
+    private static final int MAX_PREFIX_BYTES = 64;
 
     private final Space space;
     private final long quotaBytes;
     private final LongSupplier nanoClock;
-    private final Cache<Writer, FadingSum> writers;
+    private final Cache<Writer, DecayingSum> writers;
 
-    /** What each refused writer had written. It stays refused, or it would fill the store as its sum fades. */
+    /** The bytes of each rejected writer. It stays rejected, or it would fill the store as its sum decays. */
     private final Cache<Writer, Long> rejected = Caffeine.newBuilder()
             .maximumSize(MAX_WRITERS)
             .executor(Runnable::run)
@@ -59,15 +60,15 @@ final class SpaceReserve {
     @GuardedBy("this")
     private long nextLogNanos;
 
-    /** How much the store has lately grown. */
+    /** How much the store has grown recently. */
     @GuardedBy("this")
-    private FadingSum growth;
+    private DecayingSum growth;
 
     /** The size at the last write; 0 before the first. */
     @GuardedBy("this")
     private long lastUsedBytes;
 
-    /** What runs short, and how an operator gets more of it. */
+    /** The limited resource, and the setting that increases it. */
     enum Space {
         STORE("the store", "--quota-backend-bytes"),
         MEMORY("the memory for keys and leases", "PHAROS_HEAP");
@@ -81,25 +82,26 @@ final class SpaceReserve {
         }
     }
 
-    /** @param folder null for all that the tenant writes */
-    private record Writer(Tenant tenant, @Nullable String folder) {
-        static Writer inFolderOf(Tenant tenant, ByteString key) {
+    /** @param prefix null for all writes of the tenant */
+    private record Writer(Tenant tenant, @Nullable String prefix) {
+        static Writer forPrefixOf(Tenant tenant, ByteString key) {
             String start =
-                    key.substring(0, Math.min(key.size(), MAX_FOLDER_BYTES)).toStringUtf8();
+                    key.substring(0, Math.min(key.size(), MAX_PREFIX_BYTES)).toStringUtf8();
             return new Writer(tenant, start.substring(0, start.indexOf('/', 1) + 1));
         }
 
         @Override
         public String toString() {
-            return folder == null || folder.isEmpty() ? tenant.toString() : tenant + " in " + TerminalText.line(folder);
+            return prefix == null || prefix.isEmpty() ? tenant.toString() : tenant + " in " + TerminalText.line(prefix);
         }
     }
 
-    /** A sum of bytes that fades with time. */
-    private record FadingSum(double bytes, long atNanos) {
-        FadingSum plus(long more, long nowNanos) {
-            return new FadingSum(
-                    Math.max(0, bytes * Math.exp((double) (atNanos - nowNanos) / MEMORY.toNanos()) + more), nowNanos);
+    /** A sum of bytes that decays exponentially. */
+    private record DecayingSum(double bytes, long atNanos) {
+        DecayingSum plus(long more, long nowNanos) {
+            return new DecayingSum(
+                    Math.max(0, bytes * Math.exp((double) (atNanos - nowNanos) / DECAY_TIME.toNanos()) + more),
+                    nowNanos);
         }
     }
 
@@ -109,10 +111,10 @@ final class SpaceReserve {
         this.quotaBytes = quotaBytes;
         this.nanoClock = nanoClock;
         this.nextLogNanos = nanoClock.getAsLong();
-        this.growth = new FadingSum(0, nextLogNanos);
+        this.growth = new DecayingSum(0, nextLogNanos);
         this.writers = Caffeine.newBuilder()
                 .ticker(nanoClock::getAsLong)
-                .expireAfterWrite(MEMORY.multipliedBy(8))
+                .expireAfterWrite(DECAY_TIME.multipliedBy(8))
                 .maximumSize(MAX_WRITERS)
                 .executor(Runnable::run)
                 .build();
@@ -122,7 +124,9 @@ final class SpaceReserve {
         return tenant.kind() == Tenant.Kind.USER && !tenant.name().equals("root");
     }
 
-    /** Whether writes are counted. A store that is full all the same should raise its alarm. */
+    /**
+     * Whether writes are counted. They are not if the store is full despite the reserve, so that it raises its alarm.
+     */
     boolean appliesAt(long usedBytes) {
         return quotaBytes >= MIN_QUOTA_BYTES
                 && usedBytes > quotaBytes / 2
@@ -133,7 +137,7 @@ final class SpaceReserve {
      * Counts a write. A client that has the store to itself may fill it, as in etcd.
      *
      * @param hasLeases whether anything is registered or locked
-     * @throws RequestRejectedException if the rest of the quota is kept from this writer
+     * @throws RequestRejectedException if the rest of the quota is reserved for other writers
      */
     synchronized void charge(Tenant tenant, ByteString key, long bytes, long usedBytes, boolean hasLeases) {
         long now = nanoClock.getAsLong();
@@ -142,15 +146,15 @@ final class SpaceReserve {
         if (usedBytes < RELEASED_BELOW * quotaBytes) {
             rejected.invalidateAll();
         }
-        // Many programs may share an address or the user root, so the first folder of their keys tells them apart.
+        // Many applications may share an address or the user root, so the first key segment distinguishes them.
         Map<Writer, Double> limits = isOwnUser(tenant)
                 ? Map.of(new Writer(tenant, null), RESERVED_ABOVE)
-                : Map.of(Writer.inFolderOf(tenant, key), RESERVED_ABOVE, new Writer(tenant, null), ALL_FOLDERS_ABOVE);
-        Map<Writer, FadingSum> sums = new HashMap<>();
+                : Map.of(Writer.forPrefixOf(tenant, key), RESERVED_ABOVE, new Writer(tenant, null), ALL_PREFIXES_ABOVE);
+        Map<Writer, DecayingSum> sums = new HashMap<>();
         limits.keySet()
                 .forEach(writer -> sums.put(
                         writer,
-                        writers.get(writer, first -> new FadingSum(0, now)).plus(bytes, now)));
+                        writers.get(writer, first -> new DecayingSum(0, now)).plus(bytes, now)));
         if (hasLeases || isOwnUser(tenant) || writers.estimatedSize() > limits.size()) {
             for (Map.Entry<Writer, Double> limit : limits.entrySet()) {
                 check(limit.getKey(), requireNonNull(sums.get(limit.getKey())), usedBytes + bytes, limit.getValue());
@@ -160,11 +164,11 @@ final class SpaceReserve {
     }
 
     @GuardedBy("this")
-    private void check(Writer writer, FadingSum written, long after, double limit) {
+    private void check(Writer writer, DecayingSum written, long after, double limit) {
         if (after <= limit * quotaBytes) {
             return;
         }
-        // What was compacted since doesn't count: a store that doesn't grow refuses no writer.
+        // Compacted writes do not count, so a store that is not growing rejects no writer.
         double added = Math.min(written.bytes(), growth.bytes() + after - lastUsedBytes);
         if (added > 2 * (quotaBytes - after)) {
             rejected.put(writer, Math.max((long) added, Objects.requireNonNullElse(rejected.getIfPresent(writer), 0L)));
@@ -173,7 +177,8 @@ final class SpaceReserve {
         if (cause == null) {
             return;
         }
-        String reason = space.text + " is " + 100 * after / quotaBytes + "% full, and the remaining space is reserved for other clients: "
+        String reason = space.text + " is " + 100 * after / quotaBytes
+                + "% full, and the remaining space is reserved for other clients: "
                 + writer + " has recently written at least " + (cause >> 10)
                 + " KiB. Stop that client, then delete keys and compact the history, or increase " + space.setting;
         if (written.atNanos() - nextLogNanos >= 0) {

@@ -80,8 +80,9 @@ public final class V2Operations {
         memberWithoutV2().ifPresent(other -> {
             throw new V2Exception(
                     V2Exception.Code.RAFT_INTERNAL,
-                    "v2 writes are rejected while member " + other.hexId() + " is in the cluster: that member has no v2 API, and a v2 write crashes etcd"
- + " 3.6 or later; replace the member with Pharos, or use the v3 API");
+                    "v2 writes are rejected while member " + other.hexId()
+                            + " is in the cluster: that member has no v2 API, and a v2 write crashes etcd"
+                            + " 3.6 or later; replace the member with Pharos, or use the v3 API");
         });
         AlarmStore alarms = member.applied().alarms();
         if (alarms.isActive(Kind.CORRUPT)) {
@@ -93,13 +94,14 @@ public final class V2Operations {
         }
         if (needsSpace && isFull) {
             throw new RequestRejectedException(
-                    EtcdError.NO_SPACE, "the v2 keys exceed the quota; delete v2 keys and run"
- + " etcdctl defrag, or increase --quota-backend-bytes");
+                    EtcdError.NO_SPACE,
+                    "the v2 keys exceed the quota; delete v2 keys and run"
+                            + " etcdctl defrag, or increase --quota-backend-bytes");
         }
         return gate.proposeV2(principal, request, needsSpace).toCompletableFuture();
     }
 
-    /** A refresh needs none, and without it the keys of running programs would expire. */
+    /** A refresh needs no space. Rejecting it would let the keys of running applications expire. */
     private static boolean needsSpace(Request.Builder request) {
         boolean creates = request.getMethod().equals("POST") || (request.hasPrevExist() && !request.getPrevExist());
         return !request.getMethod().equals("DELETE") && (creates || !request.getRefresh());
@@ -125,7 +127,7 @@ public final class V2Operations {
         }
     }
 
-    /** Runs on the timer. One entry is under way at a time, so other writes get their turn in between. */
+    /** Runs on the timer. One entry is in flight at a time, so other writes get their turn in between. */
     private void expireDueNodes() {
         long now = V2Store.now();
         if (isExpiring

@@ -103,7 +103,7 @@ public final class WriteGate {
                                 .thenApply(result -> result.response(V2Event.class))));
     }
 
-    /** Proposes the change of the membership that a request has asked for. */
+    /** Proposes the change of the membership that a client has requested. */
     CompletionStage<?> changeMembership(Principal principal, Message request, LongFunction<MembershipChange> change) {
         return forward(
                 principal,

@@ -69,7 +69,7 @@ public final class LinearizableReads {
         return confirmed;
     }
 
-    /** Whether {@link #confirm} asks nobody at the moment. */
+    /** Whether {@link #confirm} currently completes without contacting other members. */
     public boolean isImmediate() {
         return isImmediate(node.status());
     }

@@ -38,14 +38,14 @@ final class QuotaAccount {
 
     private final Set<Long> leasesSinceCount = new HashSet<>();
 
-    /** What the proposals under way will add. */
+    /** The amounts that the proposals in flight will add. */
     private long pendingBytes;
 
     private long pendingKeys;
     private long pendingGrants;
 
     /**
-     * What one request asks of an account.
+     * The amounts that one request charges to an account.
      *
      * @param attached the leases that it attaches keys to
      */
@@ -186,7 +186,7 @@ final class QuotaAccount {
                 : Optional.of(Limit.BYTES_PER_SECOND);
     }
 
-    /** What doesn't add anything is allowed also above a limit. */
+    /** A request that adds nothing is allowed even if the limit is already exceeded. */
     private boolean exceeds(Limit limit, long more, long pending, ReplicatedState state) {
         return more > 0
                 && quota.limits().containsKey(limit)
@@ -206,7 +206,7 @@ final class QuotaAccount {
                 .sum();
     }
 
-    /** The store doesn't know who wrote a key, so a user has all keys that it may write. */
+    /** The store does not record who wrote a key, so a user is charged for all keys that it may write. */
     private List<KeyRange> ranges(ReplicatedState state) {
         Bytes name = quota.subject().name();
         return switch (quota.subject().kind()) {

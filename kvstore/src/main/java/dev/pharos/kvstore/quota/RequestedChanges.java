@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** All that a write may change. Its conditions are decided later, so this has both branches of a transaction. */
+/**
+ * Everything that a write may change. Conditions are evaluated later, so this covers both branches of a transaction.
+ */
 public final class RequestedChanges implements Rpc.Footprint {
     /** Enough for the conditions with which the recipes guard a write. */
     private static final int FREE_BYTES = 4096;
@@ -99,7 +101,7 @@ public final class RequestedChanges implements Rpc.Footprint {
         return v2Bytes;
     }
 
-    /** Returns by how much the request is longer than a small one. Long conditions fill the log, too. */
+    /** Returns the request's size in excess of {@link #FREE_BYTES}. Long conditions fill the log, too. */
     long excessBytes() {
         return request == null ? 0 : Math.max(0, request.getSerializedSize() - FREE_BYTES);
     }

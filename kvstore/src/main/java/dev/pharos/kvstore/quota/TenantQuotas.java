@@ -47,8 +47,8 @@ public final class TenantQuotas implements ChangeBatchListener {
     private static final KeyRange QUOTA_KEYS = KeyRange.prefix(Quota.KEYS);
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Counting the leases of prefixes rests this many times as long as it has worked. */
-    private static final int REST_FACTOR = 100;
+    /** After counting the leases of prefixes, the next count waits this many times as long as the count took. */
+    private static final int PAUSE_FACTOR = 100;
 
     private final Supplier<ReplicatedState> state;
     private final LongSupplier nanoClock;
@@ -119,7 +119,7 @@ public final class TenantQuotas implements ChangeBatchListener {
     /**
      * Proposes a command, unless it exceeds a quota.
      *
-     * @throws RuntimeException with the status for the client, if it is refused
+     * @throws RuntimeException with the status for the client, if the command is rejected
      */
     public <T> CompletionStage<T> admit(
             Tenant tenant, RequestedChanges changes, Supplier<CompletionStage<T>> proposal) {
@@ -131,9 +131,10 @@ public final class TenantQuotas implements ChangeBatchListener {
         if (changesQuotas(changes, now.store().view())) {
             if (isUser && !now.auth().state().permissionsOf(tenant.name()).isRoot()) {
                 throw new RequestRejectedException(
-                        EtcdError.PERMISSION_DENIED, "the role root is required to change keys with the prefix " + Quota.KEYS);
+                        EtcdError.PERMISSION_DENIED,
+                        "the role root is required to change keys with the prefix " + Quota.KEYS);
             }
-            // No quota may keep an operator from lifting it.
+            // A quota must never prevent an operator from removing that quota.
             return proposal.get();
         }
         Map<QuotaAccount, Demand> demands = demands(tenant, changes, now.store().view());
@@ -243,9 +244,9 @@ public final class TenantQuotas implements ChangeBatchListener {
         demands.forEach((account, demand) -> account.addPending(demand, -1));
     }
 
-    /** Takes note of an applied command. Called on the apply thread. */
+    /** Accounts for an applied command. Called on the apply thread. */
     public void onApplied(InternalRaftRequest command, AppliedResult result) {
-        // Members of etcd propose what a user has no permission for.
+        // etcd members propose commands even if the user lacks permission, and these must not be charged.
         if (accounts.all().isEmpty() || result.isRejected()) {
             return;
         }
@@ -285,7 +286,7 @@ public final class TenantQuotas implements ChangeBatchListener {
                 }
             }
         }
-        nextCountNanos = startNanos + REST_FACTOR * (nanoClock.getAsLong() - startNanos);
+        nextCountNanos = startNanos + PAUSE_FACTOR * (nanoClock.getAsLong() - startNanos);
     }
 
     /** Returns whether a tenant has a quota of its own. */
@@ -308,7 +309,7 @@ public final class TenantQuotas implements ChangeBatchListener {
 
     /** Returns all quotas, in the order of their keys. */
     public List<Standing> list() {
-        // The client that has changed one has its answer before the listeners run.
+        // A client that changes a quota receives its response before the listeners run.
         reload();
         return accounts.all().values().stream().map(this::standingOf).toList();
     }

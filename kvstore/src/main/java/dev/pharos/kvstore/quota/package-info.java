@@ -1,6 +1,6 @@
 /**
  * The quotas of users, addresses and prefixes. They are checked before a request is proposed, so they never make
- * members differ. Start at {@link TenantQuotas}.
+ * members diverge. Start at {@link TenantQuotas}.
  */
 @NullMarked
 package dev.pharos.kvstore.quota;

@@ -38,7 +38,7 @@ final class V2Command {
         this.time = time;
     }
 
-    /** Returns what a log entry asks for; empty for reads, and for methods that etcd doesn't know either. */
+    /** Returns what a log entry asks for; empty for reads, and for methods that etcd does not support either. */
     static Optional<Action> actionOf(Request request) {
         boolean compares =
                 request.getPrevIndex() != 0 || !request.getPrevValueBytes().isEmpty();

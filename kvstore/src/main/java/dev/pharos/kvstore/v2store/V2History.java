@@ -86,7 +86,7 @@ public final class V2History {
     /** Events before this index may be missing in {@link #entries}. */
     private volatile long firstRetained;
 
-    /** All watchers of a key ask for the same event at about the same time. */
+    /** All watchers of a key request the same event at about the same time. */
     private volatile @Nullable V2Event lastLoaded;
 
     /** By their paths. */
@@ -136,7 +136,7 @@ public final class V2History {
     public Optional<V2Event> poll(Watch watch) {
         Entry next = scan(watch);
         if (next == null) {
-            // The long part of the search was above, where it doesn't hold up the apply thread.
+            // The long part of the search was above, where it does not block the apply thread.
             synchronized (this) {
                 next = scan(watch);
                 if (next == null) {
@@ -201,7 +201,7 @@ public final class V2History {
 
     synchronized void append(List<Entry> published, V2Rows.Counter newCounter) {
         if (newCounter.index() < index()) {
-            // Only before the first write, see V2Store. Watches must not wait for the index that it had.
+            // Only before the first write, see V2Store. Watches must not wait for the old, higher index.
             waiting.values().forEach(watches -> watches.forEach(watch -> watch.nextIndex = newCounter.index() + 1));
         }
         for (Entry entry : published) {

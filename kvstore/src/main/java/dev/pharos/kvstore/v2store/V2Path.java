@@ -48,7 +48,7 @@ public record V2Path(String latin1) {
         return names.isEmpty() ? this : new V2Path(childPrefix() + String.join("/", names));
     }
 
-    /** Whether a text certainly has the form of a path already, as those of most requests do. */
+    /** Whether a string is certainly a normalized path already, as in most requests. */
     private static boolean isClean(String text) {
         return text.startsWith("/") && !text.endsWith("/") && !text.contains("//") && !text.contains("/.");
     }
@@ -57,7 +57,7 @@ public record V2Path(String latin1) {
         return resolve(ByteString.copyFromUtf8(relative));
     }
 
-    /** The text with which all paths below this one begin. */
+    /** The prefix with which all paths below this one begin. */
     String childPrefix() {
         return equals(ROOT) ? latin1 : latin1 + "/";
     }

@@ -83,7 +83,7 @@ final class V2Rows {
         return nodeKey(path.latin1());
     }
 
-    /** Returns the first possible key of the paths that begin with a text. */
+    /** Returns the first possible key of the paths that begin with a prefix. */
     static byte[] nodeKey(String prefix) {
         byte[] key = Arrays.copyOf(FIRST_NODE, 1 + prefix.length());
         for (int i = 0; i < prefix.length(); i++) {

@@ -90,7 +90,7 @@ public final class V2SnapshotWriter {
                 + ",\"Children\":";
     }
 
-    /** etcd finds an event by its distance from the first one, so every index needs one. */
+    /** etcd finds an event by its offset from the first event, so every index needs an event. */
     private void writeHistory(V2Rows.Counter counter) {
         long lastIndex = counter.index();
         long firstIndex = firstIndexThatFits(counter);
@@ -132,8 +132,9 @@ public final class V2SnapshotWriter {
     private void write(String text) {
         byte[] bytes = text.getBytes(UTF_8);
         if (out.size() + (long) bytes.length > maxBytes) {
-            throw new IllegalStateException("the v2 keys do not fit into a snapshot for etcd 3.4 or 3.5, which is limited to "
-                    + (maxBytes >> 20) + " MiB on this member; delete v2 keys, or increase PHAROS_HEAP");
+            throw new IllegalStateException(
+                    "the v2 keys do not fit into a snapshot for etcd 3.4 or 3.5, which is limited to "
+                            + (maxBytes >> 20) + " MiB on this member; delete v2 keys, or increase PHAROS_HEAP");
         }
         out.write(bytes, 0, bytes.length);
     }

@@ -75,7 +75,7 @@ public final class V2Store {
         this.cache = new V2NodeCache(batch.memoryLimits().v2CacheBytes());
         this.tree = new StagedTree(backend, batch, cache);
         Counter stored = Counter.read(backend);
-        this.counter = following(stored, cluster, 0);
+        this.counter = nextCounter(stored, cluster, 0);
         this.storedCounter = counter;
         if (!counter.equals(stored)) {
             RowBatch derived = backend.newBatch();
@@ -118,15 +118,14 @@ public final class V2Store {
      * @param writes how many nodes etcd writes for the change
      */
     public void clusterChanged(ClusterState cluster, int writes) {
-        counter = following(counter, cluster, writes);
+        counter = nextCounter(counter, cluster, writes);
     }
 
     /**
-     * Snapshots of etcd 3.6 don't tell the index, so members that joined by one can't have counted alike. Until the
-     * first write, they all derive it from the members instead; for a new cluster, that is what etcd would have
-     * counted.
+     * Snapshots of etcd 3.6 do not contain the index, so members that joined from one could disagree on it. Until the
+     * first write, all members therefore derive it from the membership. For a new cluster, the result equals etcd's.
      */
-    private static Counter following(Counter counter, ClusterState cluster, int writes) {
+    private static Counter nextCounter(Counter counter, ClusterState cluster, int writes) {
         if (counter.isUsed() || isSharedWithEtcd(cluster.version())) {
             return new Counter(counter.index() + writes, counter.isUsed(), counter.historyStart());
         }
@@ -225,7 +224,7 @@ public final class V2Store {
                 .isPresent();
     }
 
-    /** Whether the users of the v2 API are enabled. Every request asks, so the answer is kept in memory. */
+    /** Whether the users of the v2 API are enabled. Every request checks this, so the value is cached. */
     public boolean isAuthEnabled() {
         return isAuthEnabled;
     }

@@ -3,7 +3,7 @@
  * watches read, and the JSON forms of both. The tree is on disk, in a column family of its own, and has nothing to do
  * with the keys of the v3 API.
  *
- * <p>Members of etcd 3.4 and 3.5 apply the same entries, so the results and the indexes must be exactly theirs.
+ * <p>Members of etcd 3.4 and 3.5 apply the same entries, so the results and the indexes must match etcd's exactly.
  *
  * <p>Threads: the apply thread changes the tree. Any thread reads what is published.
  */

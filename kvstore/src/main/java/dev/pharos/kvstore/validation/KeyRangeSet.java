@@ -111,7 +111,7 @@ public final class KeyRangeSet {
             Bytes from = max(mine.getKey(), range.key());
             Bytes end = range.isOpenEnded() ? mine.getValue() : min(mine.getValue(), range.rangeEnd());
             end = openFrom == null ? end : min(end, openFrom);
-            // Compared here, because a range would take an end of one zero byte for an open one.
+            // Compared here, because a KeyRange would interpret an end of one zero byte as open-ended.
             if (from.compareTo(end) < 0) {
                 parts.add(KeyRange.from(from, end));
             }

@@ -53,8 +53,8 @@ final class EventFeed {
     }
 
     /**
-     * Reads previous pairs, for as many revisions as there is memory for. If that isn't enough for the first revision,
-     * its other pairs are refused. Large pairs are only kept while the callback runs.
+     * Reads previous pairs, for as many revisions as there is memory for. If the first revision does not fit, its
+     * remaining pairs are marked as too large. Large pairs are only kept while the callback runs.
      *
      * @param then gets the revision up to which the events are ready; must not start another read
      */

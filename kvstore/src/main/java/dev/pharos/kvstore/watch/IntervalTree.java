@@ -106,7 +106,7 @@ final class IntervalTree<T extends IntervalTree.RangeItem> {
         return child.withUpdatedEnd();
     }
 
-    /** If a range to the left ends after the key but begins after it, too, so do all ranges to the right. */
+    /** Follows one path: if a range on the left ends after the key but also starts after it, so do all on the right. */
     boolean covers(Bytes key) {
         Node<T> node = root;
         while (node != null && !node.range.contains(key)) {

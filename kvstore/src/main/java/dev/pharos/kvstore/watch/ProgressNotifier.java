@@ -89,24 +89,24 @@ final class ProgressNotifier {
      * single response.
      */
     void request(WatchStreamState stream) {
-        stream.progressAsked = feed.current();
+        stream.progressRequested = feed.current();
         requested.add(stream);
     }
 
-    void answerReady() {
+    void respondToRequests() {
         if (requested.isEmpty()) {
             return;
         }
-        List<WatchStreamState> answered = new ArrayList<>();
+        List<WatchStreamState> completed = new ArrayList<>();
         for (WatchStreamState stream : requested) {
-            if (stream.progressAsked <= feed.dispatched() && stream.canSend()) {
+            if (stream.progressRequested <= feed.dispatched() && stream.canSend()) {
                 if (isCurrent(stream)) {
                     stream.sink.send(WatchMessage.progress(feed.dispatched(), WatchMessage.NO_WATCH));
                 }
-                answered.add(stream);
+                completed.add(stream);
             }
         }
-        answered.forEach(requested::remove);
+        completed.forEach(requested::remove);
     }
 
     /** Returns whether all watchers are synced to a revision that all of them cover. */

@@ -81,7 +81,7 @@ final class SharedEvent {
         return isPreviousTooLarge;
     }
 
-    /** Drops the previous pair that was looked up, or its refusal. */
+    /** Drops the previous pair that was looked up, or the mark that it is too large. */
     void forgetPrevious() {
         previous = null;
         full = null;

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Sends new events to synced watchers, one revision at a time. After a revision that goes to many watchers, the waiting
- * ones go with it, because a response costs much more than a further event in it. Owned by the hub's thread.
+ * Sends new events to synced watchers, one revision at a time. After a revision that goes to many watchers, the
+ * following revisions are batched with it, because a response costs much more than an additional event. Owned by the
+ * hub's thread.
  */
 final class SyncedDelivery {
     private static final int MIN_RANGES_TO_BATCH = 256;
@@ -137,7 +138,7 @@ final class SyncedDelivery {
         WatchStreamState stream = watcher.range.stream;
         boolean lacksPrevious = watcher.range.hasOverflowed(watcher) || watcher.range.lacksPrevious(watcher);
         if (lacksPrevious) {
-            // The others go on. What this watcher needs may fit without their pairs.
+            // The other watchers continue. This watcher's previous pairs may fit into memory without theirs.
             unsynced.enqueue(stream);
         }
         if (!lacksPrevious && stream.undelivered.isEmpty() && stream.canSend()) {

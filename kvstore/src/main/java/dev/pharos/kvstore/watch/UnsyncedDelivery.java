@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * streams, and sends it to all groups whose position is within the span. Owned by the hub's thread.
  */
 final class UnsyncedDelivery {
-    /** How many groups receive a span together. When a fleet reconnects, each of its watchers is a group. */
+    /** How many groups receive a span together. When many clients reconnect, each of their watchers is a group. */
     private static final int MAX_GROUPS_PER_SPAN = 4096;
 
     /** Up to this number of watchers, their ranges are tested one by one instead of using the index. */
@@ -44,7 +44,10 @@ final class UnsyncedDelivery {
     /** Set while the history is being read. */
     private boolean isReading;
 
-    /** Set while the pairs of a read are there. Watchers that need others then stay behind, and hold nobody up. */
+    /**
+     * Set while freshly read previous pairs are delivered. Watchers that need other pairs fall behind without blocking
+     * the rest.
+     */
     private boolean hasJustReadPrevious;
 
     UnsyncedDelivery(EventFeed feed, WatcherRegistry registry, EventSender sender) {
@@ -240,7 +243,7 @@ final class UnsyncedDelivery {
             return true;
         }
         List<SharedEvent> missing = new ArrayList<>();
-        // If not all fit, the watchers that need few get theirs.
+        // If not all pairs fit, the watchers that need the fewest are served first.
         for (WatchedRange range : matched.stream()
                 .sorted(Comparator.comparingInt(WatchedRange::collectedCount))
                 .toList()) {

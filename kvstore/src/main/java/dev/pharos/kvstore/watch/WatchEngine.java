@@ -292,7 +292,7 @@ final class WatchEngine {
         owner.check();
         syncedDelivery.run();
         boolean more = unsyncedDelivery.run();
-        progress.answerReady();
+        progress.respondToRequests();
         report();
         return more;
     }

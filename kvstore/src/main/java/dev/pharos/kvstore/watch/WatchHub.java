@@ -50,12 +50,12 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
 
     /**
      * The hub is much faster than the connections' threads. If it ran ahead, renewals would wait behind its responses,
-     * and changes that it could have sent together would each have their own.
+     * and changes that it could have sent together would each need a separate response.
      */
     private static final int MAX_UNWRITTEN_EVENTS = 1000;
 
-    /** How long clients may need to come back after a restart or an election has ended their streams. */
-    private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** How long clients may need to reconnect after a restart or an election has ended their streams. */
+    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final WatchHubOptions options;
     private final WatchHubContext context;
@@ -69,12 +69,12 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
     /** Only the hub's thread uses this field. */
     private boolean failed;
 
-    private volatile long returnedAt;
+    private volatile long reconnectDeadline;
 
     private WatchHub(EventHistory history, WatchHubOptions options, WatchHubContext context) {
         this.options = options;
         this.context = context;
-        this.returnedAt = context.nanoClock().getAsLong() + (history.revision() > 1 ? RETURN_NANOS : 0);
+        this.reconnectDeadline = context.nanoClock().getAsLong() + (history.revision() > 1 ? RECONNECT_NANOS : 0);
         this.batchQueue = new ChangeBatchQueue(MAX_QUEUED_EVENTS, Math.max(options.recentBytes(), MIN_QUEUED_BYTES));
         this.historyReader = Executors.newSingleThreadExecutor(job -> new Thread(job, "watch-history"));
 
@@ -130,31 +130,31 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
 
     /** Ends the streams that require a leader. Call it when the member has been without a leader for too long. */
     public void leaderLost() {
-        returnedAt = context.nanoClock().getAsLong() + RETURN_NANOS;
+        reconnectDeadline = context.nanoClock().getAsLong() + RECONNECT_NANOS;
         post(WatchEngine::leaderLost);
     }
 
     /** Completes with whether a range with this key is watched, or its watcher may be reconnecting. */
     public CompletableFuture<Boolean> isWatched(Bytes key) {
-        return ask(target -> context.nanoClock().getAsLong() - returnedAt < 0 || target.isWatched(key));
+        return query(target -> context.nanoClock().getAsLong() - reconnectDeadline < 0 || target.isWatched(key));
     }
 
     /** Completes with the watches of all streams, on the hub's thread. */
     public CompletableFuture<List<OpenWatches>> listWatches() {
-        return ask(WatchEngine::listWatches);
+        return query(WatchEngine::listWatches);
     }
 
     /** Completes with the number of watches that count against a quota. */
     public CompletableFuture<Integer> countWatches(Quota.Subject subject) {
-        return ask(target -> target.watchersOf(subject));
+        return query(target -> target.watchersOf(subject));
     }
 
-    private <T> CompletableFuture<T> ask(Function<WatchEngine, T> question) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        if (!tasks.put(target -> answer.complete(question.apply(target)))) {
-            answer.completeExceptionally(new RequestRejectedException(EtcdError.STOPPED));
+    private <T> CompletableFuture<T> query(Function<WatchEngine, T> function) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        if (!tasks.put(target -> result.complete(function.apply(target)))) {
+            result.completeExceptionally(new RequestRejectedException(EtcdError.STOPPED));
         }
-        return answer;
+        return result;
     }
 
     /** Ends all open streams. New ones can still be opened. */
@@ -228,7 +228,7 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
                 try {
                     job.run();
                 } catch (RuntimeException | Error failure) {
-                    // A closed hub drops this task. Nobody needs the result then, and the store may be closed too.
+                    // A closed hub drops this task. The result is not needed then, and the store may be closed too.
                     postToHub(() -> fail(failure));
                 }
             });
@@ -238,8 +238,8 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
         }
     }
 
-    private void postToHub(Runnable answer) {
-        tasks.put(target -> answer.run());
+    private void postToHub(Runnable result) {
+        tasks.put(target -> result.run());
     }
 
     private void fail(Throwable failure) {

@@ -94,9 +94,9 @@ public record WatchHubOptions(
     /**
      * The options of a watch stream.
      *
-     * @param memory is charged for the watchers; those that it has no room for are rejected
+     * @param memory is charged for the watchers; watchers that exceed it are rejected
      * @param address of the client; empty for a stream inside the server
-     * @param quotas returns those that limit a watch which starts at a key
+     * @param quotas returns the quotas that limit a watch which starts at a key
      */
     public record WatchStreamOptions(
             LeaderRequirement leaderRequirement, Account memory, String address, Function<Bytes, List<Quota>> quotas) {

@@ -14,7 +14,10 @@ final class WatchStreamState {
     final WatchSink sink;
     final WatchStreamOptions options;
 
-    /** Of the first watcher. A member that lags behind a login learns the user only after the stream has opened. */
+    /**
+     * The tenant at the time of the first watcher. A lagging member may identify the user only after the stream has
+     * opened.
+     */
     Tenant tenant;
 
     final long serial;
@@ -25,7 +28,7 @@ final class WatchStreamState {
     final List<WatcherGroup> otherGroups = new ArrayList<>();
 
     /** Responses that wait for the connection; at most as many as there are pending requests. */
-    private final ArrayDeque<QueuedResponse> answers = new ArrayDeque<>();
+    private final ArrayDeque<QueuedResponse> responses = new ArrayDeque<>();
 
     /** Watchers that didn't get their events from the current span because the connection was full. */
     final List<Watcher> undelivered = new ArrayList<>();
@@ -46,7 +49,7 @@ final class WatchStreamState {
     long progressDeadline;
 
     /** The revision that a progress request waits for; 0 for none. */
-    long progressAsked;
+    long progressRequested;
 
     private long nextId;
     private int turn;
@@ -71,25 +74,25 @@ final class WatchStreamState {
     }
 
     boolean canSend() {
-        return answers.isEmpty() && sink.isReady();
+        return responses.isEmpty() && sink.isReady();
     }
 
     /** Responds and completes the request. */
     void respond(WatchMessage message) {
-        answers.add(new QueuedResponse(message, true));
+        responses.add(new QueuedResponse(message, true));
         sendResponses();
     }
 
     void respond(WatchMessage message, WatchMessage second) {
-        answers.add(new QueuedResponse(message, false));
-        answers.add(new QueuedResponse(second, true));
+        responses.add(new QueuedResponse(message, false));
+        responses.add(new QueuedResponse(second, true));
         sendResponses();
     }
 
     /** Sends the pending responses while the connection is ready. Returns whether more can be sent. */
     boolean sendResponses() {
-        while (!answers.isEmpty() && sink.isReady()) {
-            QueuedResponse queuedResponse = answers.remove();
+        while (!responses.isEmpty() && sink.isReady()) {
+            QueuedResponse queuedResponse = responses.remove();
             sink.send(queuedResponse.message());
             if (queuedResponse.last()) {
                 sink.requestDone();
@@ -206,6 +209,6 @@ final class WatchStreamState {
         closed = true;
         watchers.clear();
         otherGroups.clear();
-        answers.clear();
+        responses.clear();
     }
 }

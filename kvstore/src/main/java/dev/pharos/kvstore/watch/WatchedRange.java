@@ -31,7 +31,7 @@ final class WatchedRange implements RangeItem {
     /** Set while a span is being delivered if its events need too much memory. */
     private boolean overflowed;
 
-    /** The newest collected event of each kind that is without its previous pair; null until a watcher has asked. */
+    /** The newest collected event of each kind that is without its previous pair; computed on first use. */
     private @Nullable List<SharedEvent> gaps;
 
     WatchedRange(WatchStreamState stream, KeyRange range) {
@@ -118,7 +118,7 @@ final class WatchedRange implements RangeItem {
         return overflowed || needs(watcher, SharedEvent::isPreviousTooLarge);
     }
 
-    /** Whether the watcher has come after the previous pairs were read, and needs further ones. */
+    /** Whether the watcher was added after the previous pairs were read, and needs further ones. */
     boolean lacksPrevious(Watcher watcher) {
         return needs(watcher, SharedEvent::needsPrevious);
     }

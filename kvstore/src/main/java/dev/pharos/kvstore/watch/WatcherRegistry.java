@@ -33,7 +33,7 @@ final class WatcherRegistry {
     final Set<WatchStreamState> streams = new LinkedHashSet<>();
     private final Map<Tenant, Integer> watchersByTenant = new HashMap<>();
 
-    /** The numbers of watchers in the prefixes that a quota has asked for. */
+    /** The numbers of watchers for each prefix that a quota check has requested. */
     private PrefixMap<AtomicInteger> watchersByPrefix = new PrefixMap<>();
 
     private long serials;
@@ -77,7 +77,7 @@ final class WatcherRegistry {
     }
 
     private static long bytes(KeyRange range) {
-        // The collector wastes up to a third of the space around large arrays.
+        // The garbage collector wastes up to a third of the space around large arrays.
         return RANGE_BYTES + 3L * (range.key().length() + range.rangeEnd().length()) / 2;
     }
 
@@ -146,7 +146,7 @@ final class WatcherRegistry {
         AtomicInteger count = watchersByPrefix.get(subject.name());
         if (count == null) {
             if (watchersByPrefix.size() > Quota.MAX_COUNT) {
-                // Some are of quotas that no longer exist.
+                // Some entries belong to quotas that no longer exist.
                 watchersByPrefix = new PrefixMap<>();
             }
             count = new AtomicInteger((int) listWatches().stream()

@@ -137,7 +137,8 @@ class InstallCrashTest {
                 assertThatThrownBy(() -> follower.restore(snapshot))
                         .as("%d of %d bytes", length, whole.length)
                         .isInstanceOf(UnusableDataDirException.class)
-                        .hasMessageContaining("cannot install the snapshot at ").hasMessageContaining(" from " + database);
+                        .hasMessageContaining("cannot install the snapshot at ")
+                        .hasMessageContaining(" from " + database);
             }
             assertThat(follower.facts()).isEqualTo(before);
             assertThat(follower.stores()).containsExactly("kv");
@@ -188,8 +189,8 @@ class InstallCrashTest {
                     folderOfSnapshots.resolve(follower.received().get(0)));
             follower.receive(earlier, body);
             assertThatThrownBy(() -> follower.restore(earlier))
-                    .hasMessageContaining(
-                            "the database is ahead of the snapshot, at index " + later.at().index());
+                    .hasMessageContaining("the database is ahead of the snapshot, at index "
+                            + later.at().index());
         }
     }
 }

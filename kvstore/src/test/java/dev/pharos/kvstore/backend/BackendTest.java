@@ -193,7 +193,7 @@ final class BackendTest {
         try (Backend backend = open()) {
             assertThatThrownBy(this::open)
                     .isInstanceOf(BackendException.class)
-                    .hasMessageContaining(backend.folder().toString());
+                    .hasMessageContaining(backend.directory().toString());
         }
     }
 
