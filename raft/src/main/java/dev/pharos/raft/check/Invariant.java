@@ -2,9 +2,9 @@ package dev.pharos.raft.check;
 
 /**
  * Assertions that stay enabled in production. A violation is a bug in this library: the check throws, the member stops,
- * and it acknowledges nothing any more, because a wrong result is worse than none.
+ * and it acknowledges no further requests, because a wrong result is worse than none.
  *
- * <p>The overloads take numbers as arguments, so that a check that holds builds no string.
+ * <p>The overloads take numbers as arguments, so that a passing check builds no string.
  */
 public final class Invariant {
     private Invariant() {}
@@ -35,7 +35,7 @@ public final class Invariant {
         private static final long serialVersionUID = 1L;
 
         InvariantViolationException(String fact) {
-            super(fact);
+            super("invariant violated: " + fact);
         }
     }
 }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asserts that a mutable object is used by one thread only. The first caller of {@link #check()} becomes the owner, and
  * every later call must come from the same thread. After {@link #release()}, the next caller becomes the owner, which
- * hands an object over to another thread. The threads of a pool count as the actors that they run.
+ * hands an object over to another thread. For a pool thread, the owner is the actor that the thread is running.
  */
 public final class OwnerThread {
     /** A thread of a pool that runs each actor on one thread at a time, and orders its turns. */
@@ -29,7 +29,7 @@ public final class OwnerThread {
             owner = current;
         } else if (owner != current) {
             throw new InvariantViolationException(
-                    owned + " belongs to " + nameOf(owner) + ", not to " + nameOf(current));
+                    owned + " is owned by " + nameOf(owner) + ", but was used by " + nameOf(current));
         }
     }
 

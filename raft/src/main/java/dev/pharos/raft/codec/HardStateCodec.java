@@ -34,7 +34,7 @@ public final class HardStateCodec {
                 case TERM -> term = in.uint64();
                 case VOTE -> vote = in.uint64();
                 case COMMIT -> commit = in.uint64();
-                case ENTRY_DATA -> throw new MalformedRecordException("a hard state has the data of an entry");
+                case ENTRY_DATA -> throw new MalformedRecordException("a hard state record contains entry data");
                 default -> in.skip();
             }
         }

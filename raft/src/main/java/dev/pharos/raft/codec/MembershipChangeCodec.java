@@ -13,8 +13,8 @@ import java.util.List;
 
 /**
  * Encodes and decodes membership changes: {@code raftpb.ConfChange} for a single plain step and
- * {@code raftpb.ConfChangeV2} for everything else, as etcd chooses between them. A ConfChange has an id of its
- * proposer. It is written as 0 and skipped when read, because the protocol doesn't use it.
+ * {@code raftpb.ConfChangeV2} for everything else, as etcd chooses between them. A ConfChange has an ID field for its
+ * proposer. The field is written as 0 and skipped when read, because the protocol doesn't use it.
  */
 public final class MembershipChangeCodec {
     private static final int V1_ID = 1;
@@ -47,7 +47,7 @@ public final class MembershipChangeCodec {
 
     public static Payload encode(EntryType type, MembershipChange change) {
         return switch (type) {
-            case NORMAL -> throw new IllegalArgumentException("a normal entry holds no membership change");
+            case NORMAL -> throw new IllegalArgumentException("a normal entry cannot contain a membership change");
             case CHANGE -> encodeV1(change);
             case CHANGE_V2 -> encodeV2(change);
         };
@@ -59,7 +59,7 @@ public final class MembershipChangeCodec {
 
     public static MembershipChange decode(EntryType type, Payload data) {
         return switch (type) {
-            case NORMAL -> throw new IllegalArgumentException("a normal entry holds no membership change");
+            case NORMAL -> throw new IllegalArgumentException("a normal entry cannot contain a membership change");
             case CHANGE -> decodeV1(new ProtoReader(data));
             case CHANGE_V2 -> decodeV2(new ProtoReader(data));
         };
@@ -67,7 +67,7 @@ public final class MembershipChangeCodec {
 
     private static Payload encodeV1(MembershipChange change) {
         if (typeOf(change) != EntryType.CHANGE) {
-            throw new IllegalArgumentException("ConfChange cannot hold " + change);
+            throw new IllegalArgumentException("ConfChange cannot encode " + change);
         }
         Step step = change.steps().get(0);
         ProtoWriter out = new ProtoWriter();

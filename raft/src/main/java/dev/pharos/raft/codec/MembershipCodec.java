@@ -16,7 +16,7 @@ public final class MembershipCodec {
     private static final int LEARNERS_NEXT = 4;
     private static final int AUTO_LEAVE = 5;
 
-    /** Far more than any real group has. It limits the memory that malicious input can cost. */
+    /** Far more than any real group has. It limits the memory that malicious input can consume. */
     private static final int MAX_MEMBERS = 1024;
 
     private MembershipCodec() {}
@@ -47,11 +47,13 @@ public final class MembershipCodec {
         }
         require(
                 Arrays.stream(learners.toArray()).noneMatch(voters.union(outgoing)::contains),
-                "a learner is a voter too");
+                "a member is both a learner and a voter");
         require(
                 Arrays.stream(nextLearners.toArray()).allMatch(outgoing::contains),
-                "a coming learner is no outgoing voter");
-        require(!outgoing.isEmpty() || leaveMode == LeaveMode.EXPLICIT, "auto_leave outside a joint configuration");
+                "a member in learners_next is not an outgoing voter");
+        require(
+                !outgoing.isEmpty() || leaveMode == LeaveMode.EXPLICIT,
+                "auto_leave is set outside a joint configuration");
         return new Membership(voters, outgoing, learners, nextLearners, leaveMode);
     }
 
@@ -74,7 +76,7 @@ public final class MembershipCodec {
     }
 
     private static MemberSet add(MemberSet members, long member) {
-        require(members.size() < MAX_MEMBERS, "more than " + MAX_MEMBERS + " members in one list");
+        require(members.size() < MAX_MEMBERS, "a member list has more than " + MAX_MEMBERS + " members");
         return members.with(member);
     }
 

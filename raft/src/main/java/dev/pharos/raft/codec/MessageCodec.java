@@ -55,18 +55,18 @@ public final class MessageCodec {
         return switch (type) {
             case PROPOSE -> new Forward(envelope, proposals(fields.entries));
             case APPEND -> new Append(envelope, fields.position, fields.entries, fields.commit);
-            case APPEND_ANSWER -> appendAnswer(fields);
+            case APPEND_RESPONSE -> appendResponse(fields);
             case VOTE -> new VoteRequest(envelope, electionKind(fields), fields.position);
-            case VOTE_ANSWER -> new VoteResponse(envelope, VoteKind.ELECTION, verdict(fields));
+            case VOTE_RESPONSE -> new VoteResponse(envelope, VoteKind.ELECTION, verdict(fields));
             case SNAPSHOT -> new InstallSnapshot(envelope, snapshot(fields));
             case HEARTBEAT -> new Heartbeat(envelope, fields.commit, fields.context);
-            case HEARTBEAT_ANSWER -> new HeartbeatResponse(envelope, fields.context);
+            case HEARTBEAT_RESPONSE -> new HeartbeatResponse(envelope, fields.context);
             case TRANSFER_LEADER -> new TransferLeader(envelope);
             case TIMEOUT_NOW -> new TimeoutNow(envelope);
             case READ_INDEX -> new ReadIndexRequest(envelope, readContext(fields));
-            case READ_INDEX_ANSWER -> new ReadIndexResponse(envelope, readContext(fields), fields.position.index());
+            case READ_INDEX_RESPONSE -> new ReadIndexResponse(envelope, readContext(fields), fields.position.index());
             case PRE_VOTE -> new VoteRequest(envelope, VoteKind.PRE_VOTE, fields.position);
-            case PRE_VOTE_ANSWER -> new VoteResponse(envelope, VoteKind.PRE_VOTE, verdict(fields));
+            case PRE_VOTE_RESPONSE -> new VoteResponse(envelope, VoteKind.PRE_VOTE, verdict(fields));
         };
     }
 
@@ -76,7 +76,7 @@ public final class MessageCodec {
                 .toList();
     }
 
-    private static RaftMessage appendAnswer(MessageFields fields) {
+    private static RaftMessage appendResponse(MessageFields fields) {
         return fields.reject
                 ? new AppendRejected(
                         fields.envelope,
@@ -95,14 +95,15 @@ public final class MessageCodec {
 
     private static Snapshot snapshot(MessageFields fields) {
         if (fields.snapshot.isNone()) {
-            throw new MalformedRecordException("a message that carries a snapshot has none");
+            throw new MalformedRecordException("a snapshot message contains no snapshot");
         }
         return fields.snapshot;
     }
 
     private static Payload readContext(MessageFields fields) {
         if (fields.entries.size() != 1 || fields.entries.get(0).type() != EntryType.NORMAL) {
-            throw new MalformedRecordException("a read has " + fields.entries.size() + " entries for its context");
+            throw new MalformedRecordException(
+                    "a read index message must have exactly one normal entry; entries found: " + fields.entries.size());
         }
         return fields.entries.get(0).data();
     }
@@ -122,14 +123,14 @@ public final class MessageCodec {
 
         @Override
         public MessageFields onAppendAccepted(AppendAccepted accepted) {
-            MessageFields fields = fields(MessageType.APPEND_ANSWER, accepted.envelope());
+            MessageFields fields = fields(MessageType.APPEND_RESPONSE, accepted.envelope());
             fields.position = new EntryId(0, accepted.index());
             return fields;
         }
 
         @Override
         public MessageFields onAppendRejected(AppendRejected rejected) {
-            MessageFields fields = fields(MessageType.APPEND_ANSWER, rejected.envelope());
+            MessageFields fields = fields(MessageType.APPEND_RESPONSE, rejected.envelope());
             fields.position = new EntryId(rejected.hint().term(), rejected.rejected());
             fields.reject = true;
             fields.rejectHint = rejected.hint().index();
@@ -145,9 +146,9 @@ public final class MessageCodec {
         }
 
         @Override
-        public MessageFields onHeartbeatResponse(HeartbeatResponse answer) {
-            MessageFields fields = fields(MessageType.HEARTBEAT_ANSWER, answer.envelope());
-            fields.context = answer.context();
+        public MessageFields onHeartbeatResponse(HeartbeatResponse response) {
+            MessageFields fields = fields(MessageType.HEARTBEAT_RESPONSE, response.envelope());
+            fields.context = response.context();
             return fields;
         }
 
@@ -161,11 +162,11 @@ public final class MessageCodec {
         }
 
         @Override
-        public MessageFields onVoteResponse(VoteResponse answer) {
-            boolean preVote = answer.kind() == VoteKind.PRE_VOTE;
+        public MessageFields onVoteResponse(VoteResponse response) {
+            boolean preVote = response.kind() == VoteKind.PRE_VOTE;
             MessageFields fields =
-                    fields(preVote ? MessageType.PRE_VOTE_ANSWER : MessageType.VOTE_ANSWER, answer.envelope());
-            fields.reject = answer.verdict() == Verdict.REJECTED;
+                    fields(preVote ? MessageType.PRE_VOTE_RESPONSE : MessageType.VOTE_RESPONSE, response.envelope());
+            fields.reject = response.verdict() == Verdict.REJECTED;
             return fields;
         }
 
@@ -194,10 +195,10 @@ public final class MessageCodec {
         }
 
         @Override
-        public MessageFields onReadIndexResponse(ReadIndexResponse answer) {
-            MessageFields fields = fields(MessageType.READ_INDEX_ANSWER, answer.envelope());
-            fields.position = new EntryId(0, answer.index());
-            fields.entries = List.of(entryWithoutIndex(EntryType.NORMAL, answer.context()));
+        public MessageFields onReadIndexResponse(ReadIndexResponse response) {
+            MessageFields fields = fields(MessageType.READ_INDEX_RESPONSE, response.envelope());
+            fields.position = new EntryId(0, response.index());
+            fields.entries = List.of(entryWithoutIndex(EntryType.NORMAL, response.context()));
             return fields;
         }
 
@@ -223,20 +224,20 @@ public final class MessageCodec {
     private enum MessageType {
         PROPOSE(2),
         APPEND(3),
-        APPEND_ANSWER(4),
+        APPEND_RESPONSE(4),
         VOTE(5),
-        VOTE_ANSWER(6),
+        VOTE_RESPONSE(6),
         SNAPSHOT(7),
         HEARTBEAT(8),
-        HEARTBEAT_ANSWER(9),
+        HEARTBEAT_RESPONSE(9),
         TRANSFER_LEADER(13),
         TIMEOUT_NOW(14),
         READ_INDEX(15),
-        READ_INDEX_ANSWER(16),
+        READ_INDEX_RESPONSE(16),
         PRE_VOTE(17),
-        PRE_VOTE_ANSWER(18);
+        PRE_VOTE_RESPONSE(18);
 
-        private static final MessageType[] BY_NUMBER = new MessageType[PRE_VOTE_ANSWER.number + 1];
+        private static final MessageType[] BY_NUMBER = new MessageType[PRE_VOTE_RESPONSE.number + 1];
 
         static {
             for (MessageType type : values()) {

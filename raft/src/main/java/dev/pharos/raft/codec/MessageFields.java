@@ -27,7 +27,7 @@ final class MessageFields {
     private static final int CONTEXT = 12;
     private static final int VOTE = 13;
 
-    private static final Envelope NOBODY = new Envelope(0, 0, 0);
+    private static final Envelope NO_ENVELOPE = new Envelope(0, 0, 0);
 
     long type;
     Envelope envelope;
@@ -73,7 +73,7 @@ final class MessageFields {
     }
 
     static MessageFields read(ProtoReader in) {
-        MessageFields fields = new MessageFields(0, NOBODY);
+        MessageFields fields = new MessageFields(0, NO_ENVELOPE);
         List<Entry> entries = new ArrayList<>();
         long to = 0;
         long from = 0;

@@ -16,7 +16,8 @@ public final class ProtoReader {
 
     public ProtoReader(byte[] bytes, int from, int length) {
         if (from < 0 || length < 0 || length > bytes.length - from) {
-            throw new IndexOutOfBoundsException("no " + length + " bytes at " + from + " of " + bytes.length);
+            throw new IndexOutOfBoundsException(
+                    "offset " + from + " and length " + length + " are out of bounds for " + bytes.length + " bytes");
         }
         this.bytes = bytes;
         this.position = from;
@@ -36,7 +37,7 @@ public final class ProtoReader {
         wireType = (int) (key & 7);
         long number = key >>> 3;
         if (number == 0 || number > 0x1FFF_FFFF) {
-            throw malformed("field number " + Long.toUnsignedString(number));
+            throw malformed("invalid field number " + Long.toUnsignedString(number));
         }
         field = (int) number;
         return true;
@@ -46,7 +47,7 @@ public final class ProtoReader {
         return field;
     }
 
-    /** Returns whether the current field is length-delimited: text, bytes, a message or packed numbers. */
+    /** Returns whether the current field is length-delimited: a string, bytes, a message or packed numbers. */
     boolean isBytes() {
         return wireType == ProtoWriter.BYTES;
     }
@@ -64,7 +65,7 @@ public final class ProtoReader {
     public int number(int max) {
         long value = uint64();
         if (value < 0 || value > max) {
-            throw malformed("number " + value + " in field " + field + " is beyond " + max);
+            throw malformed("value " + value + " of field " + field + " is not between 0 and " + max);
         }
         return (int) value;
     }
@@ -88,7 +89,7 @@ public final class ProtoReader {
             case ProtoWriter.FIXED64 -> advance(8);
             case ProtoWriter.BYTES -> advance(length());
             case ProtoWriter.FIXED32 -> advance(4);
-            default -> throw malformed("wire type " + wireType + " of field " + field);
+            default -> throw malformed("unsupported wire type " + wireType + " in field " + field);
         }
     }
 
@@ -105,7 +106,7 @@ public final class ProtoReader {
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {
             if (position == end) {
-                throw malformed("a number is cut off");
+                throw malformed("a varint is truncated");
             }
             byte b = bytes[position++];
             value |= (long) (b & 0x7F) << shift;
@@ -113,29 +114,29 @@ public final class ProtoReader {
                 return value;
             }
         }
-        throw malformed("a number has more than ten bytes");
+        throw malformed("a varint is longer than 10 bytes");
     }
 
     private int length() {
         expect(ProtoWriter.BYTES);
         long length = varint();
         if (length < 0 || length > end - position) {
-            throw malformed("field " + field + " claims " + Long.toUnsignedString(length) + " bytes, "
-                    + (end - position) + " are left");
+            throw malformed("field " + field + " has a length of " + Long.toUnsignedString(length) + " bytes, but only "
+                    + (end - position) + " bytes remain");
         }
         return (int) length;
     }
 
     private void advance(int count) {
         if (count > end - position) {
-            throw malformed("field " + field + " is cut off");
+            throw malformed("field " + field + " is truncated");
         }
         position += count;
     }
 
     private void expect(int kind) {
         if (wireType != kind) {
-            throw malformed("field " + field + " has wire type " + wireType + ", not " + kind);
+            throw malformed("field " + field + " has wire type " + wireType + ", expected " + kind);
         }
     }
 

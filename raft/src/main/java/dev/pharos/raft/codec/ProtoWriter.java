@@ -118,7 +118,7 @@ public final class ProtoWriter {
         }
         long needed = (long) size + more;
         if (needed > Integer.MAX_VALUE - 16) {
-            throw new IllegalStateException("one buffer cannot hold " + needed + " bytes");
+            throw new IllegalStateException("a single buffer cannot hold " + needed + " bytes");
         }
         long grown = Math.max(needed, Math.min(2L * buffer.length, Integer.MAX_VALUE - 16));
         buffer = Arrays.copyOf(buffer, (int) grown);

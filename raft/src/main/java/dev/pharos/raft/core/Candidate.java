@@ -29,7 +29,7 @@ final class Candidate extends RaftRole {
     private final VoteKind kind;
     private final VoteTally tally = new VoteTally();
     /** Whether this member's own vote is on disk. The other members are asked for their votes only after that. */
-    private boolean standsOnDisk;
+    private boolean isOwnVotePersisted;
 
     /** Whether the leader is gone, so that the other members ask for pre-votes at the same time. */
     private boolean isRacing;
@@ -67,9 +67,9 @@ final class Candidate extends RaftRole {
     }
 
     /**
-     * Two racers that granted each other's pre-votes would split the real votes. So the one with the shorter log, or
-     * else the greater id, gives up. The other asks it again, because it may have ignored the first request while it
-     * still believed in the leader.
+     * Two racing pre-candidates that granted each other's pre-votes would split the real vote. So the member with the
+     * shorter log, or else the greater ID, withdraws. The other member repeats its request, because the first request
+     * may have been ignored while the old leader still seemed alive.
      */
     @Override
     public RaftRole onVoteRequest(VoteRequest request) {
@@ -114,10 +114,10 @@ final class Candidate extends RaftRole {
         return 0;
     }
 
-    /** While the disk is still writing this member's vote, a new election would only queue another one behind it. */
+    /** While the disk is still writing this member's vote, a new election would only queue another write. */
     @Override
     RaftRole onTimersChecked() {
-        boolean waitsForDisk = kind != VoteKind.PRE_VOTE && !standsOnDisk;
+        boolean waitsForDisk = kind != VoteKind.PRE_VOTE && !isOwnVotePersisted;
         if (waitsForDisk || !state.clock.isTimeToCampaign()) {
             return this;
         }
@@ -125,11 +125,13 @@ final class Candidate extends RaftRole {
         return state.mayCampaign() ? campaign(state, firstPhase(state)) : Follower.following(state, 0);
     }
 
-    /** The own vote counts once it is on disk, like every other vote. The timeout for the other votes starts then. */
+    /**
+     * This member's vote counts once it is on disk, like every other vote. The timeout for the other votes starts then.
+     */
     @Override
     RaftRole onPersisted() {
-        if (kind != VoteKind.PRE_VOTE && !standsOnDisk && state.isBallotPersisted()) {
-            standsOnDisk = true;
+        if (kind != VoteKind.PRE_VOTE && !isOwnVotePersisted && state.isBallotPersisted()) {
+            isOwnVotePersisted = true;
             state.clock.restart();
             tally.grant(state.self);
         }
@@ -137,16 +139,16 @@ final class Candidate extends RaftRole {
     }
 
     @Override
-    public RaftRole onVoteResponse(VoteResponse answer) {
-        boolean ofThisPhase = (answer.kind() == VoteKind.PRE_VOTE) == (kind == VoteKind.PRE_VOTE);
-        boolean granted = answer.verdict() == Verdict.GRANTED;
-        if (!ofThisPhase || (granted && answer.term() != campaignTerm())) {
+    public RaftRole onVoteResponse(VoteResponse response) {
+        boolean ofThisPhase = (response.kind() == VoteKind.PRE_VOTE) == (kind == VoteKind.PRE_VOTE);
+        boolean granted = response.verdict() == Verdict.GRANTED;
+        if (!ofThisPhase || (granted && response.term() != campaignTerm())) {
             return this;
         }
         if (granted) {
-            tally.grant(answer.from());
+            tally.grant(response.from());
         } else {
-            tally.reject(answer.from());
+            tally.reject(response.from());
         }
         return count();
     }

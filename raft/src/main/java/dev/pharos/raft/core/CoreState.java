@@ -88,7 +88,7 @@ final class CoreState {
     }
 
     /**
-     * Returns whether a leader may be answering reads because this member has heard from it recently. This promise
+     * Returns whether a leader may be serving lease reads because this member has heard from it recently. This promise
      * outlives the term in which it was given, even if the member no longer knows the leader.
      */
     boolean isBoundByLease() {
@@ -125,13 +125,13 @@ final class CoreState {
         }
 
         void advanceTo(long newTerm) {
-            Invariant.check(newTerm > term, "the term only rises", newTerm, term);
+            Invariant.check(newTerm > term, "the term only increases", newTerm, term);
             term = newTerm;
             vote = 0;
         }
 
         void voteFor(long member) {
-            Invariant.check(vote == 0 || vote == member, "one vote a term", vote, member);
+            Invariant.check(vote == 0 || vote == member, "a member votes only once per term", vote, member);
             vote = member;
         }
 

@@ -50,8 +50,8 @@ final class ElectionTimer {
     }
 
     /**
-     * Makes the timeout short for a while, because the leader is gone. That outlasts the election timeout, which
-     * members that don't know this still wait for.
+     * Enables a short timeout because the leader is gone. The short timeout applies for longer than one election
+     * timeout, because members that have not detected the failure still wait that long.
      *
      * @param turn makes the timeouts of the members differ
      */
@@ -60,7 +60,7 @@ final class ElectionTimer {
         retryTicks = TICKS_PER_TURN + turn;
     }
 
-    /** Called for each real vote of this member. Those wait for disks, and a repetition would discard them. */
+    /** Called for each real vote of this member. Real votes wait for disk writes, and an early retry discards them. */
     void backOff() {
         retryTicks = Math.min(2 * retryTicks, 2 * electionTicks);
     }

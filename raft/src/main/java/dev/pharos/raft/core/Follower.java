@@ -44,7 +44,7 @@ final class Follower extends RaftRole {
     }
 
     /**
-     * Returns the follower that a member becomes when it gives up another role. It starts a new election timeout (Raft
+     * Returns the follower that a member becomes when it leaves another role. It starts a new election timeout (Raft
      * 5.2).
      */
     static Follower following(CoreState state, long leader) {
@@ -117,7 +117,7 @@ final class Follower extends RaftRole {
     }
 
     private void recordLeaderContact(long from) {
-        Invariant.check(leader == 0 || leader == from, "one leader a term", leader, from);
+        Invariant.check(leader == 0 || leader == from, "a term has at most one leader", leader, from);
         leader = from;
         state.leaderHeard();
     }
@@ -131,10 +131,7 @@ final class Follower extends RaftRole {
         return new ProposalOutcome.Forwarded(leader);
     }
 
-    /**
-     * The sender takes this member for the leader. Forwards the proposals to the real one, but never back to the
-     * sender.
-     */
+    /** Forwards proposals that were sent to this member by mistake to the leader, but never back to the sender. */
     @Override
     public RaftRole onForward(Forward forward) {
         if (leader != 0 && leader != forward.from()) {
@@ -163,8 +160,8 @@ final class Follower extends RaftRole {
     }
 
     @Override
-    public RaftRole onReadIndexResponse(ReadIndexResponse answer) {
-        state.outbox.grantRead(answer.context(), answer.index());
+    public RaftRole onReadIndexResponse(ReadIndexResponse response) {
+        state.outbox.grantRead(response.context(), response.index());
         return this;
     }
 

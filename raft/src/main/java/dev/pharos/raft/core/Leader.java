@@ -33,27 +33,27 @@ import java.util.Optional;
  * steps down if it hasn't heard from a quorum.
  */
 final class Leader extends RaftRole {
-    private final ProgressTracker board;
+    private final ProgressTracker tracker;
     private final Replicator replicator;
     private final LeaderReads reads;
     private final LeaderProposals proposals;
     private final LeaderTransferState transfer;
     private int ticksSinceHeartbeat;
     /**
-     * How many ticks this member must be stalled before it tries to hand over leadership again. Doubles with each
+     * How many ticks this member must be stalled before it retries a leadership transfer. Doubles with each
      * attempt.
      */
-    private int ticksToNextOffer;
+    private int ticksToNextTransfer;
 
     private Leader(CoreState state) {
         super(state);
         long last = state.log.lastIndex();
-        this.board = new ProgressTracker(state.self, state.membership(), last, state.options.flow());
+        this.tracker = new ProgressTracker(state.self, state.membership(), last, state.options.flow());
         this.reads = new LeaderReads(state);
-        this.replicator = new Replicator(state, board, reads.rounds());
+        this.replicator = new Replicator(state, tracker, reads.rounds());
         this.proposals = new LeaderProposals(state);
         this.transfer = new LeaderTransferState(state);
-        this.ticksToNextOffer = state.options.timing().electionTicks();
+        this.ticksToNextTransfer = state.options.timing().electionTicks();
     }
 
     /**
@@ -78,17 +78,17 @@ final class Leader extends RaftRole {
     }
 
     ProgressTracker progressTracker() {
-        return board;
+        return tracker;
     }
 
     long transferTarget() {
         return transfer.target();
     }
 
-    /** Ignores what was read for an earlier term. */
-    void recalled(DiskReadRequest readRequest, List<Entry> entries) {
+    /** Ignores entries that were read from disk for an earlier term. */
+    void onDiskRead(DiskReadRequest readRequest, List<Entry> entries) {
         if (readRequest.term() == state.vote.term()) {
-            replicator.recalled(readRequest, entries);
+            replicator.onDiskRead(readRequest, entries);
         }
     }
 
@@ -104,7 +104,7 @@ final class Leader extends RaftRole {
         if (state.clock.isElectionTimeoutOver()) {
             state.clock.heardLeader();
             transfer.abandon();
-            if (!board.checkQuorumActive()) {
+            if (!tracker.checkQuorumActive()) {
                 state.outbox.addEvent(new QuorumLost(state.vote.term()));
                 return Follower.following(state, 0);
             }
@@ -126,15 +126,15 @@ final class Leader extends RaftRole {
      * successor is the next voter that holds all committed entries.
      */
     private void transferLeadershipIfStalled() {
-        int heldUp = state.stalls.stalledTicks();
-        if (heldUp == 0) {
-            ticksToNextOffer = state.options.timing().electionTicks();
-        } else if (heldUp >= ticksToNextOffer && !transfer.isUnderWay()) {
+        int stalledTicks = state.stalls.stalledTicks();
+        if (stalledTicks == 0) {
+            ticksToNextTransfer = state.options.timing().electionTicks();
+        } else if (stalledTicks >= ticksToNextTransfer && !transfer.isUnderWay()) {
             long successor = successor();
             if (successor != 0) {
-                ticksToNextOffer *= 2;
+                ticksToNextTransfer *= 2;
                 state.outbox.addEvent(new LeaderStalled(state.vote.term(), successor));
-                handOver(successor);
+                startTransfer(successor);
             }
         }
     }
@@ -145,7 +145,7 @@ final class Leader extends RaftRole {
         long candidate = transfer.lastTarget();
         for (int i = 0; i < voters.size(); i++) {
             candidate = voters.after(candidate);
-            Progress progress = board.of(candidate);
+            Progress progress = tracker.of(candidate);
             if (progress != null && progress.isWithinReach() && progress.match() >= state.log.committed()) {
                 return candidate;
             }
@@ -155,7 +155,7 @@ final class Leader extends RaftRole {
 
     @Override
     void onUnreachable(long member) {
-        Progress progress = board.of(member);
+        Progress progress = tracker.of(member);
         if (progress != null) {
             progress.unreachable();
         }
@@ -194,7 +194,7 @@ final class Leader extends RaftRole {
 
     @Override
     public RaftRole onAppendAccepted(AppendAccepted accepted) {
-        Progress progress = board.of(accepted.from());
+        Progress progress = tracker.of(accepted.from());
         if (progress == null) {
             return this;
         }
@@ -214,7 +214,7 @@ final class Leader extends RaftRole {
 
     @Override
     public RaftRole onAppendRejected(AppendRejected rejected) {
-        Progress progress = board.of(rejected.from());
+        Progress progress = tracker.of(rejected.from());
         if (progress != null) {
             EntryId hint = rejected.hint();
             progress.heard();
@@ -224,8 +224,8 @@ final class Leader extends RaftRole {
     }
 
     /**
-     * Returns the last index at which the logs can agree. Older versions of etcd send no term in the hint; it is then
-     * the end of their log.
+     * Returns the last index at which the logs can agree. Older versions of etcd send no term in the hint; the hint is
+     * then the end of their log.
      */
     private long lastPossibleMatch(EntryId hint) {
         return hint.term() == 0
@@ -234,14 +234,14 @@ final class Leader extends RaftRole {
     }
 
     @Override
-    public RaftRole onHeartbeatResponse(HeartbeatResponse answer) {
-        Progress progress = board.of(answer.from());
-        long round = ReadIndexRounds.roundOf(answer.context());
+    public RaftRole onHeartbeatResponse(HeartbeatResponse response) {
+        Progress progress = tracker.of(response.from());
+        long round = ReadIndexRounds.roundOf(response.context());
         if (round < 0 || round > reads.rounds().round()) {
-            state.outbox.addEvent(new ImpossibleMessage(answer));
+            state.outbox.addEvent(new ImpossibleMessage(response));
         } else if (progress != null) {
             progress.answeredHeartbeat(round, state.log.lastIndex());
-            reads.confirm(board.roundAnsweredByQuorum(reads.rounds().round()));
+            reads.confirm(tracker.roundAnsweredByQuorum(reads.rounds().round()));
         }
         return this;
     }
@@ -262,14 +262,15 @@ final class Leader extends RaftRole {
     }
 
     /**
-     * A second leader in the same term would be a bug, but only if it is a member. Messages from others prove nothing.
+     * A second leader in the same term would be a bug, but only if it is a member. Messages from non-members prove
+     * nothing.
      */
     private RaftRole rejectOtherLeader(RaftMessage fromLeader) {
         if (!state.membership().contains(fromLeader.from())) {
             state.outbox.addEvent(new ImpossibleMessage(fromLeader));
             return this;
         }
-        Invariant.check(false, "one leader a term", state.self, fromLeader.from());
+        Invariant.check(false, "a term has at most one leader", state.self, fromLeader.from());
         return this;
     }
 
@@ -283,7 +284,7 @@ final class Leader extends RaftRole {
      * them (Raft 5.4.2).
      */
     private RaftRole commit() {
-        long reached = board.matchedByQuorum(state.log.persistence().persistedIndex());
+        long reached = tracker.matchedByQuorum(state.log.persistence().persistedIndex());
         if (reached > state.log.committed() && state.log.termAt(reached) == state.vote.term()) {
             proposals.onCommit(reached);
             state.log.commitTo(reached);
@@ -305,24 +306,24 @@ final class Leader extends RaftRole {
      */
     @Override
     RaftRole onMembershipChanged() {
-        board.changeTo(state.membership(), state.log.lastIndex());
+        tracker.changeTo(state.membership(), state.log.lastIndex());
         transfer.onMembershipChanged();
         if (!state.membership().isVoter(state.self)) {
             replicator.flush();
             return Follower.following(state, 0);
         }
-        reads.confirm(board.roundAnsweredByQuorum(reads.rounds().round()));
+        reads.confirm(tracker.roundAnsweredByQuorum(reads.rounds().round()));
         return commit();
     }
 
     @Override
-    public RaftRole onTransferLeader(TransferLeader wish) {
-        handOver(wish.from());
+    public RaftRole onTransferLeader(TransferLeader request) {
+        startTransfer(request.from());
         return this;
     }
 
-    private void handOver(long successor) {
-        Progress progress = board.of(successor);
+    private void startTransfer(long successor) {
+        Progress progress = tracker.of(successor);
         if (progress != null && state.membership().isVoter(successor) && transfer.begin(successor)) {
             reads.giveUpLease();
             transfer.onMatch(successor, progress.match());
@@ -334,7 +335,7 @@ final class Leader extends RaftRole {
         if (reads.wantsRound()) {
             reads.startRound();
             replicator.sendHeartbeats();
-            reads.confirm(board.roundAnsweredByQuorum(reads.rounds().round()));
+            reads.confirm(tracker.roundAnsweredByQuorum(reads.rounds().round()));
         }
         replicator.flush();
     }
@@ -350,7 +351,7 @@ final class Leader extends RaftRole {
         /** The target of the latest transfer, in progress or not; 0 before the first one. */
         private long lastTarget;
 
-        private boolean told;
+        private boolean isTimeoutNowSent;
 
         LeaderTransferState(CoreState state) {
             this.state = state;
@@ -378,15 +379,15 @@ final class Leader extends RaftRole {
             abandon();
             target = member;
             lastTarget = member;
-            told = false;
+            isTimeoutNowSent = false;
             state.clock.heardLeader();
             return true;
         }
 
         /** Tells the target to campaign as soon as it has the whole log. */
         void onMatch(long member, long match) {
-            if (member == target && !told && match == state.log.lastIndex()) {
-                told = true;
+            if (member == target && !isTimeoutNowSent && match == state.log.lastIndex()) {
+                isTimeoutNowSent = true;
                 state.outbox.send(new TimeoutNow(state.envelopeTo(target)));
             }
         }

@@ -30,8 +30,8 @@ final class LeaderProposals {
 
     /**
      * The index of the change that removes this member from the voters, or 0. Nothing is appended after it: otherwise
-     * the leaving members would have longer logs than the remaining ones, and would refuse them their votes as long as
-     * they don't know that the change is committed.
+     * the leaving members would have longer logs than the remaining ones, and would reject their vote requests until
+     * they learn that the change is committed.
      */
     private long ownRemovalIndex;
 
@@ -117,8 +117,8 @@ final class LeaderProposals {
         if (membership.isJoint() && !change.leavesJoint()) {
             return Optional.of(RejectionReason.CHANGE_PENDING);
         }
-        boolean namesNobody = change.steps().stream().anyMatch(step -> step.member() == 0);
-        boolean impossible = namesNobody
+        boolean hasZeroId = change.steps().stream().anyMatch(step -> step.member() == 0);
+        boolean impossible = hasZeroId
                 || MembershipChanger.apply(membership, change).rejection().isPresent();
         return impossible ? Optional.of(RejectionReason.CHANGE_IMPOSSIBLE) : Optional.empty();
     }

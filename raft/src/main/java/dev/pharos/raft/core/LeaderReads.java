@@ -19,7 +19,9 @@ final class LeaderReads {
     private List<Request> early = new ArrayList<>();
 
     private long nowTick;
-    /** Set permanently when this leader hands over, because its successor doesn't wait for the lease to end. */
+    /**
+     * Set permanently when this leader transfers leadership, because its successor doesn't wait for the lease to end.
+     */
     private boolean leaseGivenUp;
 
     LeaderReads(CoreState state) {
@@ -48,7 +50,7 @@ final class LeaderReads {
         if (!hasCommittedInTerm()) {
             early.add(new Request(member, context, 0));
         } else if (holdsLease()) {
-            answer(new Request(member, context, committed));
+            respond(new Request(member, context, committed));
         } else {
             rounds.add(new Request(member, context, committed));
         }
@@ -80,7 +82,7 @@ final class LeaderReads {
     }
 
     void confirm(long answeredByQuorum) {
-        rounds.confirm(answeredByQuorum).forEach(this::answer);
+        rounds.confirm(answeredByQuorum).forEach(this::respond);
     }
 
     private boolean hasCommittedInTerm() {
@@ -96,7 +98,7 @@ final class LeaderReads {
                 && nowTick - rounds.confirmedStartTick() < leaseTicks;
     }
 
-    private void answer(Request request) {
+    private void respond(Request request) {
         if (request.member() == state.self) {
             state.outbox.grantRead(request.context(), request.index());
         } else {

@@ -21,7 +21,7 @@ import java.util.List;
 final class Outbox {
     private List<RaftMessage> messages = new ArrayList<>();
     private final List<ReadGrant> reads = new ArrayList<>();
-    private final List<DiskReadRequest> recalls = new ArrayList<>();
+    private final List<DiskReadRequest> diskReads = new ArrayList<>();
     private final List<RaftEvent> events = new ArrayList<>();
 
     void send(RaftMessage message) {
@@ -32,8 +32,8 @@ final class Outbox {
         reads.add(new ReadGrant(context, index));
     }
 
-    void recall(DiskReadRequest readRequest) {
-        recalls.add(readRequest);
+    void requestDiskRead(DiskReadRequest readRequest) {
+        diskReads.add(readRequest);
     }
 
     void addEvent(RaftEvent event) {
@@ -50,8 +50,8 @@ final class Outbox {
         return drained(reads);
     }
 
-    List<DiskReadRequest> takeRecalls() {
-        return drained(recalls);
+    List<DiskReadRequest> takeDiskReads() {
+        return drained(diskReads);
     }
 
     List<RaftEvent> takeEvents() {
@@ -93,7 +93,7 @@ final class Outbox {
      */
     private static boolean promises(RaftMessage message) {
         return message instanceof AppendAccepted
-                || (message instanceof VoteResponse answer && answer.kind() != VoteKind.PRE_VOTE)
+                || (message instanceof VoteResponse response && response.kind() != VoteKind.PRE_VOTE)
                 || (message instanceof VoteRequest request && request.kind() != VoteKind.PRE_VOTE);
     }
 }

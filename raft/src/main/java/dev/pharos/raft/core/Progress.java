@@ -40,13 +40,13 @@ public final class Progress {
     /** The number of quorum checks since the member was last heard from. */
     private int silentChecks;
     /** In PROBE: whether a probe was sent and not answered. */
-    private boolean awaitingAnswer;
+    private boolean awaitingResponse;
     /** Whether entries for the member are being read from disk. Nothing else is sent to it meanwhile. */
-    private boolean recalling;
-    /** How much may still be read from disk for the member until the next grant. Negative if more was read. */
-    private long recallsGranted = Long.MAX_VALUE;
+    private boolean isReadingDisk;
+    /** The remaining budget for disk reads for this member until the next refill. Negative if it was exceeded. */
+    private long diskReadBudget = Long.MAX_VALUE;
     /** Whether the member seems to have missed something, so that an append must be sent even if it is empty. */
-    private boolean nudged;
+    private boolean isAppendDue;
     /** The newest commit index that was sent with an append. */
     private long commitSent;
     /** The newest heartbeat round that the member has answered. */
@@ -96,7 +96,7 @@ public final class Progress {
         recentlyActive = false;
     }
 
-    /** Returns the next entry that the member will need, or empty if it has been silent for long. */
+    /** Returns the next entry that the member will need, or empty if it has been silent for too long. */
     OptionalLong needs() {
         return silentChecks <= TIMEOUT_CHECKS
                 ? OptionalLong.of((awaitsSnapshot() ? lastSnapshot : match) + 1)
@@ -118,16 +118,16 @@ public final class Progress {
      */
     void snapshotMissing() {
         probe();
-        awaitingAnswer = true;
+        awaitingResponse = true;
     }
 
     /** Returns whether the next append may be sent now, with or without entries. */
     boolean maySend() {
-        if (recalling) {
+        if (isReadingDisk) {
             return false;
         }
         return switch (mode) {
-            case PROBE -> !awaitingAnswer;
+            case PROBE -> !awaitingResponse;
             case REPLICATE -> !inflight.isFull();
             case SNAPSHOT -> false;
         };
@@ -135,53 +135,53 @@ public final class Progress {
 
     /**
      * Returns whether an append is due although no entries may be sent. It is a probe, announces a new commit index, or
-     * follows a lost append. The latter is sent even if the window is full. Otherwise, if all appends were lost, the
-     * window would stay full for ever.
+     * follows a lost append. An append that follows a lost one is sent even if the window is full. Otherwise, if all
+     * appends were lost, the window would stay full permanently.
      */
     boolean needsEmptyAppend(long committed) {
-        if (recalling) {
+        if (isReadingDisk) {
             return false;
         }
         return switch (mode) {
-            case PROBE -> !awaitingAnswer;
-            case REPLICATE -> nudged || (!inflight.isFull() && commitSent < committed);
+            case PROBE -> !awaitingResponse;
+            case REPLICATE -> isAppendDue || (!inflight.isFull() && commitSent < committed);
             case SNAPSHOT -> false;
         };
     }
 
-    /** Sets how much may be read from disk until the next grant. What was read beyond the last grant is subtracted. */
-    void grantRecalls(long effort) {
-        recallsGranted = Math.min(recallsGranted, 0) + effort;
+    /** Refills the budget for disk reads. The amount by which the previous budget was exceeded is subtracted. */
+    void refillDiskReadBudget(long cost) {
+        diskReadBudget = Math.min(diskReadBudget, 0) + cost;
     }
 
-    /** Returns whether entries may be read from disk before the next grant. */
-    boolean mayRecall() {
-        return recallsGranted > 0;
+    /** Returns whether entries may be read from disk before the next refill of the budget. */
+    boolean mayReadDisk() {
+        return diskReadBudget > 0;
     }
 
     /** Called when the next entries are being read from disk. */
     void startDiskRead() {
-        Invariant.check(maySend() && mayRecall(), "entries are read when they may be sent", next);
-        recalling = true;
+        Invariant.check(maySend() && mayReadDisk(), "entries are read from disk only when they may be sent", next);
+        isReadingDisk = true;
     }
 
     /**
      * Called when the read has ended.
      *
-     * @param effort how much was read, or 0
+     * @param cost the cost of the entries that were read, or 0
      */
-    void recalled(long effort) {
-        recalling = false;
-        recallsGranted -= effort;
+    void onDiskRead(long cost) {
+        isReadingDisk = false;
+        diskReadBudget -= cost;
     }
 
     /** Called when an append with {@code count} entries from {@code next} on was sent. */
     void sent(int count, long bytes, long commit) {
-        Invariant.check(count == 0 || maySend(), "entries are sent only when they may be", next);
-        nudged = false;
+        Invariant.check(count == 0 || maySend(), "entries are sent only when flow control allows", next);
+        isAppendDue = false;
         commitSent = Math.max(commitSent, commit);
         if (mode == ProgressMode.PROBE) {
-            awaitingAnswer = true;
+            awaitingResponse = true;
         } else if (count > 0) {
             next += count;
             inflight.add(next - 1, bytes);
@@ -194,7 +194,7 @@ public final class Progress {
      * @param firstHeld the first entry that the leader can still send
      */
     void accepted(long index, long firstHeld) {
-        boolean news = index > match;
+        boolean hasAdvanced = index > match;
         match = Math.max(match, index);
         next = Math.max(next, index + 1);
         switch (mode) {
@@ -205,7 +205,7 @@ public final class Progress {
             }
             case REPLICATE -> inflight.freeThrough(index);
             case SNAPSHOT -> {
-                if (news && match + 1 >= firstHeld) {
+                if (hasAdvanced && match + 1 >= firstHeld) {
                     replicate();
                 }
             }
@@ -213,18 +213,18 @@ public final class Progress {
     }
 
     /**
-     * Called when the member has refused entries after {@code rejected}.
+     * Called when the member has rejected entries after {@code rejected}.
      *
-     * @param meeting the last index at which the two logs can agree
+     * @param lastPossibleMatch the last index at which the two logs can agree
      */
-    void rejected(long rejected, long meeting) {
+    void rejected(long rejected, long lastPossibleMatch) {
         if (mode == ProgressMode.REPLICATE) {
             if (rejected > match) {
                 probe();
             }
         } else if (mode == ProgressMode.PROBE && rejected == next - 1) {
-            next = Math.max(Math.min(rejected, meeting + 1), match + 1);
-            awaitingAnswer = false;
+            next = Math.max(Math.min(rejected, lastPossibleMatch + 1), match + 1);
+            awaitingResponse = false;
         }
     }
 
@@ -235,9 +235,9 @@ public final class Progress {
     void answeredHeartbeat(long round, long lastIndex) {
         heard();
         answeredRound = Math.max(answeredRound, round);
-        awaitingAnswer = false;
+        awaitingResponse = false;
         if (match < lastIndex) {
-            nudged = true;
+            isAppendDue = true;
         }
     }
 
@@ -258,7 +258,7 @@ public final class Progress {
         if (mode == ProgressMode.SNAPSHOT) {
             probe();
             next = Math.max(next, lastSnapshot + 1);
-            awaitingAnswer = true;
+            awaitingResponse = true;
         }
     }
 
@@ -266,7 +266,7 @@ public final class Progress {
         if (mode == ProgressMode.SNAPSHOT) {
             lastSnapshot = 0;
             probe();
-            awaitingAnswer = true;
+            awaitingResponse = true;
         }
     }
 
@@ -282,7 +282,7 @@ public final class Progress {
 
     private void become(ProgressMode newMode) {
         mode = newMode;
-        awaitingAnswer = false;
+        awaitingResponse = false;
         inflight.clear();
     }
 

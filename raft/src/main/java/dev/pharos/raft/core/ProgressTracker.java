@@ -13,7 +13,8 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replication progress of all other members, and what a quorum has reached. Owned by the leader; not thread-safe.
+ * The replication progress of all other members, and the positions that a quorum has reached. Owned by the leader; not
+ * thread-safe.
  */
 final class ProgressTracker {
     private final long self;
@@ -96,7 +97,7 @@ final class ProgressTracker {
 
     private Progress progress(long member) {
         Progress progress = others.get(member);
-        Invariant.check(progress != null, "every voter is on the board", member);
+        Invariant.check(progress != null, "the progress of every voter is tracked", member);
         return Objects.requireNonNull(progress);
     }
 }

@@ -81,7 +81,7 @@ public final class RaftCore {
     private RoleTaken lastReported;
 
     public RaftCore(Start start) {
-        Invariant.check(start.self() != 0, "member id 0 means nobody");
+        Invariant.check(start.self() != 0, "a member ID is not 0");
         this.state = new CoreState(start);
         this.termFilter = new TermFilter(state);
         this.readyBuilder = new ReadyBuilder(state);
@@ -125,12 +125,12 @@ public final class RaftCore {
     }
 
     /**
-     * Returns whether a message from this member to itself is invalid. A follower may forward what this member asked
-     * before it became the leader; nothing else comes back.
+     * Returns whether a message from this member to itself is invalid. A follower may forward a request that this
+     * member sent before it became the leader. No other message returns to its sender.
      */
     private boolean isImpossibleEcho(RaftMessage message) {
-        boolean passedOn = message instanceof RaftMessage.Forward || message instanceof RaftMessage.ReadIndexRequest;
-        return message.from() == state.self && !passedOn;
+        boolean isForwarded = message instanceof RaftMessage.Forward || message instanceof RaftMessage.ReadIndexRequest;
+        return message.from() == state.self && !isForwarded;
     }
 
     public ProposalOutcome propose(Proposal proposal) {
@@ -224,7 +224,7 @@ public final class RaftCore {
      */
     public void entriesRead(Ready.DiskReadRequest readRequest, List<Entry> entries) {
         if (role instanceof Leader leader) {
-            leader.recalled(readRequest, entries);
+            leader.onDiskRead(readRequest, entries);
         }
     }
 
@@ -234,9 +234,10 @@ public final class RaftCore {
     }
 
     /**
-     * Reports that the process of a member has probably ended. If it is the leader, this member forgets it, so that it
-     * may vote at once, and asks for pre-votes. Without pre-votes a single wrong report would depose the leader, and
-     * with reads by lease this member has promised to wait; in both cases, it only counts as unreachable.
+     * Reports that the process of a member has probably exited. If that member is the leader, this member clears its
+     * leader, so that it may vote immediately, and asks for pre-votes. Without pre-vote, a single false report would
+     * depose the leader, and with lease reads this member must wait. In both cases, the leader only counts as
+     * unreachable.
      */
     public void gone(long member) {
         if (state.options.timing().preVote() == PreVote.OFF
@@ -330,7 +331,7 @@ public final class RaftCore {
      * (thesis 4.2.3, 9.6).
      */
     private static final class TermFilter {
-        /** Far higher than elections can reach, with room for as many more. */
+        /** Far higher than elections can reach, and far enough from an overflow. */
         private static final long HIGHEST_TERM = Long.MAX_VALUE / 2;
 
         private final CoreState state;
@@ -367,7 +368,7 @@ public final class RaftCore {
                 return Decision.IN;
             }
             if (message.term() < term) {
-                answerStale(message);
+                respondToStaleTerm(message);
                 return Decision.NONE;
             }
             return decideOnNewerTerm(message, leader);
@@ -376,15 +377,15 @@ public final class RaftCore {
         private Decision decideOnNewerTerm(RaftMessage message, long leader) {
             if (message instanceof VoteRequest request) {
                 // A member that hears from a leader ignores other candidates. Otherwise a member that was removed or
-                // partitioned could disturb the group for ever.
+                // partitioned could disturb the group indefinitely.
                 if (request.kind() != VoteKind.TRANSFER && hasActiveLeader(leader)) {
                     return Decision.NONE;
                 }
                 return request.kind() == VoteKind.PRE_VOTE ? Decision.IN : Decision.IN_NEWER_TERM;
             }
-            boolean promise = message instanceof VoteResponse answer
-                    && answer.kind() == VoteKind.PRE_VOTE
-                    && answer.verdict() == Verdict.GRANTED;
+            boolean promise = message instanceof VoteResponse response
+                    && response.kind() == VoteKind.PRE_VOTE
+                    && response.verdict() == Verdict.GRANTED;
             return promise ? Decision.IN : Decision.IN_NEWER_TERM;
         }
 
@@ -393,10 +394,10 @@ public final class RaftCore {
         }
 
         /**
-         * Tells a sender with an older term about the newer one. With pre-vote, it wouldn't learn it from a campaign of
-         * this member, and would be stuck.
+         * Tells a sender with an older term about the newer term. With pre-vote, the sender wouldn't learn the term
+         * from a campaign of this member, and would be stuck.
          */
-        private void answerStale(RaftMessage message) {
+        private void respondToStaleTerm(RaftMessage message) {
             if (message instanceof Append || message instanceof Heartbeat) {
                 state.outbox.send(new AppendAccepted(state.envelopeTo(message.from()), 0));
             } else if (message instanceof VoteRequest request && request.kind() == VoteKind.PRE_VOTE) {
@@ -435,13 +436,14 @@ public final class RaftCore {
             Optional<Snapshot> install = log.takeInstall();
             List<Entry> entries = log.unwritten();
             HardState hardState = state.vote.hardState(log.committed());
-            boolean binds = hardState.hasNewTermOrVote(log.persistence().handedOutState());
-            boolean writes = binds || install.isPresent() || !entries.isEmpty();
+            boolean hasNewTermOrVote =
+                    hardState.hasNewTermOrVote(log.persistence().handedOutState());
+            boolean writes = hasNewTermOrVote || install.isPresent() || !entries.isEmpty();
 
             List<RaftMessage> now = new ArrayList<>();
             List<RaftMessage> after = new ArrayList<>();
             boolean diskIsBehind = writes || !log.persistence().isClean();
-            boolean termIsNew = binds || !state.isBallotPersisted();
+            boolean termIsNew = hasNewTermOrVote || !state.isBallotPersisted();
             for (RaftMessage message : state.outbox.takeMessages()) {
                 boolean waits = diskIsBehind && Outbox.needsDisk(message, termIsNew);
                 (waits ? after : now).add(message);
@@ -453,7 +455,7 @@ public final class RaftCore {
             List<Entry> committed = log.takeCommitted(state.options.flow().maxApplyingBytes());
             Outbox outbox = state.outbox;
             return new Ready(
-                    write, now, restore, committed, outbox.takeReads(), outbox.takeRecalls(), outbox.takeEvents());
+                    write, now, restore, committed, outbox.takeReads(), outbox.takeDiskReads(), outbox.takeEvents());
         }
 
         private Write handOut(

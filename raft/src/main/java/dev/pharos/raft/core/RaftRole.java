@@ -84,7 +84,7 @@ abstract sealed class RaftRole implements RaftMessage.Handler<RaftRole> permits 
                 || (preVote && request.term() > state.vote.term());
         EntryId own = state.log.last();
         if (!free || !request.last().isAtLeastAsUpToDateAs(own)) {
-            answerVote(request, state.vote.term(), Verdict.REJECTED);
+            respondToVote(request, state.vote.term(), Verdict.REJECTED);
             return this;
         }
         if (!preVote) {
@@ -92,11 +92,11 @@ abstract sealed class RaftRole implements RaftMessage.Handler<RaftRole> permits 
             state.clock.backOff();
             state.vote.voteFor(request.from());
         }
-        answerVote(request, request.term(), Verdict.GRANTED);
+        respondToVote(request, request.term(), Verdict.GRANTED);
         return this;
     }
 
-    private void answerVote(VoteRequest request, long term, Verdict verdict) {
+    private void respondToVote(VoteRequest request, long term, Verdict verdict) {
         VoteKind kind = request.kind() == VoteKind.PRE_VOTE ? VoteKind.PRE_VOTE : VoteKind.ELECTION;
         state.outbox.send(new VoteResponse(new Envelope(state.self, request.from(), term), kind, verdict));
     }
@@ -122,12 +122,12 @@ abstract sealed class RaftRole implements RaftMessage.Handler<RaftRole> permits 
     }
 
     @Override
-    public RaftRole onHeartbeatResponse(HeartbeatResponse answer) {
+    public RaftRole onHeartbeatResponse(HeartbeatResponse response) {
         return this;
     }
 
     @Override
-    public RaftRole onVoteResponse(VoteResponse answer) {
+    public RaftRole onVoteResponse(VoteResponse response) {
         return this;
     }
 
@@ -152,7 +152,7 @@ abstract sealed class RaftRole implements RaftMessage.Handler<RaftRole> permits 
     }
 
     @Override
-    public RaftRole onReadIndexResponse(ReadIndexResponse answer) {
+    public RaftRole onReadIndexResponse(ReadIndexResponse response) {
         return this;
     }
 

@@ -21,17 +21,17 @@ import java.util.List;
 final class Replicator {
     private final CoreState state;
     private final RaftLog log;
-    private final ProgressTracker board;
+    private final ProgressTracker tracker;
     private final ReadIndexRounds rounds;
-    private final CatchUpRateLimiter pace;
+    private final CatchUpRateLimiter rateLimiter;
 
-    Replicator(CoreState state, ProgressTracker board, ReadIndexRounds rounds) {
+    Replicator(CoreState state, ProgressTracker tracker, ReadIndexRounds rounds) {
         this.state = state;
         this.log = state.log;
-        this.board = board;
+        this.tracker = tracker;
         this.rounds = rounds;
         int electionTicks = state.options.timing().electionTicks();
-        this.pace = new CatchUpRateLimiter(maxBytes(), electionTicks, committedCost());
+        this.rateLimiter = new CatchUpRateLimiter(maxBytes(), electionTicks, committedCost());
     }
 
     private long committedCost() {
@@ -41,22 +41,22 @@ final class Replicator {
     /** Ignores calls without a tick, since they would grant nothing. */
     void elapse(int ticks) {
         if (ticks > 0) {
-            long effort = pace.elapse(ticks, committedCost());
-            board.forEach((progress, member) -> progress.grantRecalls(effort));
+            long cost = rateLimiter.elapse(ticks, committedCost());
+            tracker.forEach((progress, member) -> progress.refillDiskReadBudget(cost));
         }
     }
 
     /** The commit index of a heartbeat is never higher than what the member is known to hold. */
     void sendHeartbeats() {
         Payload context = rounds.context();
-        board.forEach((progress, member) -> {
+        tracker.forEach((progress, member) -> {
             long commit = Math.min(progress.match(), log.committed());
             state.outbox.send(new Heartbeat(state.envelopeTo(member), commit, context));
         });
     }
 
     void flush() {
-        board.forEach(this::flushTo);
+        tracker.forEach(this::flushTo);
     }
 
     private void flushTo(Progress progress, long member) {
@@ -82,9 +82,9 @@ final class Replicator {
         if (!progress.maySend()) {
             append(progress, member, previous, List.of());
         } else if (previous.index() < log.base().index()) {
-            if (progress.mayRecall()) {
+            if (progress.mayReadDisk()) {
                 progress.startDiskRead();
-                state.outbox.recall(new DiskReadRequest(member, state.vote.term(), log.onDisk(previous)));
+                state.outbox.requestDiskRead(new DiskReadRequest(member, state.vote.term(), log.onDisk(previous)));
             }
             return false;
         } else {
@@ -94,12 +94,12 @@ final class Replicator {
     }
 
     /** Sends entries that were read from disk, unless the member needs something else by now. */
-    void recalled(DiskReadRequest readRequest, List<Entry> entries) {
-        Progress progress = board.of(readRequest.member());
+    void onDiskRead(DiskReadRequest readRequest, List<Entry> entries) {
+        Progress progress = tracker.of(readRequest.member());
         if (progress == null) {
             return;
         }
-        progress.recalled(CatchUpRateLimiter.cost(entries.size(), sizeOf(entries)));
+        progress.onDiskRead(CatchUpRateLimiter.cost(entries.size(), sizeOf(entries)));
         EntryId previous = readRequest.span().before();
         if (entries.isEmpty()) {
             log.diskStartsAt(readRequest.span().first() + 1);
@@ -122,8 +122,8 @@ final class Replicator {
     }
 
     /**
-     * Sends a snapshot, because the entries that the member needs were compacted. A silent member gets none, since it
-     * would be sent in vain.
+     * Sends a snapshot, because the entries that the member needs were compacted. A silent member gets none, since the
+     * transfer would probably fail.
      */
     private boolean sendSnapshot(Progress progress, long member) {
         if (!progress.isRecentlyActive() || progress.mode() == ProgressMode.SNAPSHOT) {
@@ -131,7 +131,7 @@ final class Replicator {
         }
         Snapshot snapshot = log.snapshot();
         if (!snapshot.membership().contains(member)) {
-            // A member that runs etcd refuses a snapshot whose membership doesn't include it.
+            // A member that runs etcd rejects a snapshot whose membership doesn't include it.
             progress.snapshotMissing();
             state.outbox.addEvent(new SnapshotOutdated(member, snapshot.at()));
             return false;
@@ -156,7 +156,7 @@ final class Replicator {
 
         private final long enoughPerTick;
         private final int timeoutTicks;
-        /** The total effort of everything that was committed up to the last tick. */
+        /** The total cost of everything that was committed up to the last tick. */
         private long committed;
 
         /** A moving average over about an election timeout, because commits come in bursts. */
@@ -178,7 +178,7 @@ final class Replicator {
         /**
          * Advances the clock and returns how much each member may be sent until the next call.
          *
-         * @param committedNow the total effort of everything that is committed
+         * @param committedNow the total cost of everything that is committed
          */
         long elapse(int ticks, long committedNow) {
             long fresh = committedNow - committed;

@@ -4,8 +4,8 @@ import dev.pharos.raft.log.RaftLog;
 
 /**
  * Detects a stalled disk or state machine: it counts the ticks during which they had work and finished none of it. A
- * slow one that makes progress is never considered stalled. Ticks that pass while the whole process is paused count as
- * one, because they say nothing about the disk.
+ * slow component that makes progress is never considered stalled. Ticks that pass while the whole process is paused
+ * count as one, because they say nothing about the disk.
  */
 final class StallDetector {
     private final RaftLog log;
@@ -41,8 +41,8 @@ final class StallDetector {
 
     /**
      * Returns for how many ticks another member would have been a better leader. Either the other members commit
-     * entries that this disk doesn't take, or the state machine is stalled. The latter counts half, because a single
-     * command may take long on every member.
+     * entries that this member has not persisted, or the state machine is stalled. A stalled state machine counts half,
+     * because a single command may take long on every member.
      */
     int stalledTicks() {
         boolean othersCommit = log.committed() > log.persistence().persistedIndex();

@@ -8,8 +8,8 @@ import java.util.ArrayDeque;
  * Tracks which entries and hard states were handed to the disk and which of them are persisted.
  *
  * <p>Writes have increasing numbers and complete in order. A pair of term and index wouldn't be enough: an entry may be
- * replaced and later appended again, and a late completion of the first write would be taken for that of the second.
- * With numbers, replacing an entry lowers what each write in progress may still confirm.
+ * replaced and later appended again, and a late completion of the first write would be mistaken for the completion of
+ * the second. With numbers, replacing an entry lowers what each write in progress may still confirm.
  */
 public final class PersistenceTracker {
     private static final class Outstanding {

@@ -53,8 +53,12 @@ public final class RaftLog {
         this.cursor = new ApplyCursor(applied);
         long known = Math.max(hardState.commit(), snapshot.at().index());
         this.committed = Math.max(Math.max(known, applied), lastChangeButOne(entries));
-        Invariant.check(applied >= window.base(), "the state machine is not behind the log", applied, window.base());
-        Invariant.check(committed <= window.last(), "what was committed is still here", committed, window.last());
+        Invariant.check(
+                applied >= window.base(),
+                "the applied index is not before the start of the log",
+                applied,
+                window.base());
+        Invariant.check(committed <= window.last(), "the log contains all committed entries", committed, window.last());
         cursor.committed(sizeOf(applied + 1, committed));
     }
 
@@ -154,11 +158,11 @@ public final class RaftLog {
     }
 
     /**
-     * Appends the entries of a leader after a position that this log holds. Entries that are already here stay. The
-     * first one that differs replaces everything from its index on (Raft 5.3).
+     * Appends the entries of a leader after a position that this log holds. Entries that the log already contains are
+     * kept. The first one that differs replaces everything from its index on (Raft 5.3).
      */
     public void replaceAfter(EntryId previous, List<Entry> entries) {
-        Invariant.check(holds(previous), "entries follow a position held here", previous.index());
+        Invariant.check(holds(previous), "appended entries follow an entry in the log", previous.index());
         for (Entry entry : entries) {
             if (holds(entry.id())) {
                 continue;
@@ -193,7 +197,8 @@ public final class RaftLog {
         if (index <= committed) {
             return;
         }
-        Invariant.check(index <= window.last(), "only entries held are committed", index, window.last());
+        Invariant.check(
+                index <= window.last(), "the commit index does not exceed the last index", index, window.last());
         long bytes = sizeOf(committed + 1, index);
         cursor.committed(bytes);
         committedBytes += bytes;
@@ -284,7 +289,8 @@ public final class RaftLog {
     /** Replaces the whole log with a snapshot from the leader. */
     public void install(Snapshot replacement) {
         EntryId at = replacement.at();
-        Invariant.check(at.index() > committed, "a snapshot does not take anything back", at.index(), committed);
+        Invariant.check(
+                at.index() > committed, "an installed snapshot is newer than the commit index", at.index(), committed);
         history.restartAt(at);
         window.reset(at.index());
         persistence.restartAt(at.index());
@@ -368,7 +374,7 @@ public final class RaftLog {
 
         /** Moves the base forward by one position. */
         void add(EntryId next) {
-            Invariant.check(next.index() == last + 1, "positions follow each other", next.index(), last);
+            Invariant.check(next.index() == last + 1, "compacted indexes are consecutive", next.index(), last);
             if (next.term() != termAt(last)) {
                 terms.put(next.index(), next.term());
             }
@@ -433,16 +439,16 @@ public final class RaftLog {
         }
 
         Entry get(long index) {
-            Invariant.check(index > base && index <= last(), "entry is held", index, base);
+            Invariant.check(index > base && index <= last(), "the requested entry is in memory", index, base);
             Entry entry = ring[slot(index - base - 1)];
             if (entry == null) {
-                throw new IllegalStateException("hole at " + index);
+                throw new IllegalStateException("the log has no entry at index " + index);
             }
             return entry;
         }
 
         void append(Entry entry) {
-            Invariant.check(entry.index() == last() + 1, "entries follow each other", entry.index(), last());
+            Invariant.check(entry.index() == last() + 1, "entry indexes are consecutive", entry.index(), last());
             if (size == ring.length) {
                 grow();
             }
@@ -452,7 +458,7 @@ public final class RaftLog {
         }
 
         void cutFrom(long index) {
-            Invariant.check(index > base, "the cut lies behind the base", index, base);
+            Invariant.check(index > base, "the log is truncated only after its base index", index, base);
             while (last() >= index) {
                 bytes -= get(last()).sizeBytes();
                 size--;
@@ -461,7 +467,7 @@ public final class RaftLog {
         }
 
         void dropThrough(long index) {
-            Invariant.check(index <= last(), "only entries held are dropped", index, last());
+            Invariant.check(index <= last(), "only entries in memory are compacted", index, last());
             while (base < index) {
                 bytes -= get(base + 1).sizeBytes();
                 ring[head] = null;
@@ -561,8 +567,9 @@ public final class RaftLog {
         }
 
         void applied(long index, long bytes) {
-            Invariant.check(index >= applied, "the applied index does not go back", index, applied);
-            Invariant.check(index <= handedOut, "only what was handed out is applied", index, handedOut);
+            Invariant.check(index >= applied, "the applied index never decreases", index, applied);
+            Invariant.check(
+                    index <= handedOut, "only entries passed to the state machine are applied", index, handedOut);
             applied = index;
             bytesUnderWay -= bytes;
             bytesWaiting -= bytes;
@@ -573,7 +580,8 @@ public final class RaftLog {
          * restored.
          */
         void restored(long index) {
-            Invariant.check(index >= applied, "a restored snapshot does not take anything back", index, applied);
+            Invariant.check(
+                    index >= applied, "a restored snapshot is not older than the applied index", index, applied);
             applied = index;
             bytesUnderWay = 0;
         }

@@ -26,17 +26,18 @@ public record Membership(
             long learner = learners.get(i);
             Invariant.check(
                     !voters.contains(learner) && !outgoing.contains(learner),
-                    "a learner is not a voter at the same time",
+                    "no member is both a learner and a voter",
                     learner);
         }
         for (int i = 0; i < nextLearners.size(); i++) {
             Invariant.check(
                     outgoing.contains(nextLearners.get(i)),
-                    "a coming learner is an outgoing voter",
+                    "every member of nextLearners is an outgoing voter",
                     nextLearners.get(i));
         }
         Invariant.check(
-                !outgoing.isEmpty() || leaveMode == LeaveMode.EXPLICIT, "only a joint configuration leaves by itself");
+                !outgoing.isEmpty() || leaveMode == LeaveMode.EXPLICIT,
+                "automatic leave is set only in a joint configuration");
     }
 
     public static Membership of(MemberSet voters, MemberSet learners) {

@@ -5,7 +5,7 @@ public sealed interface RaftEvent {
     /** The member changed its role, or follows another leader (0 if none is known). */
     record RoleTaken(RoleName role, long term, long leader) implements RaftEvent {}
 
-    /** The member uses this membership from now on. */
+    /** This membership is now in effect. */
     record MembershipTaken(Membership membership) implements RaftEvent {}
 
     /** A leader stepped down because it didn't hear from a majority for an election timeout. */

@@ -72,7 +72,7 @@ public sealed interface RaftMessage {
     }
 
     /**
-     * The response to a request for a vote. A granted pre-vote has the requested term, a refused one the voter's own.
+     * The response to a request for a vote. A granted pre-vote has the requested term, a rejected one the voter's own.
      */
     record VoteResponse(Envelope envelope, VoteKind kind, Verdict verdict) implements RaftMessage {
         /** The decision of a voter. */
@@ -145,11 +145,11 @@ public sealed interface RaftMessage {
 
         R onHeartbeat(Heartbeat heartbeat);
 
-        R onHeartbeatResponse(HeartbeatResponse answer);
+        R onHeartbeatResponse(HeartbeatResponse response);
 
         R onVoteRequest(VoteRequest request);
 
-        R onVoteResponse(VoteResponse answer);
+        R onVoteResponse(VoteResponse response);
 
         R onInstallSnapshot(InstallSnapshot install);
 
@@ -159,7 +159,7 @@ public sealed interface RaftMessage {
 
         R onReadIndexRequest(ReadIndexRequest request);
 
-        R onReadIndexResponse(ReadIndexResponse answer);
+        R onReadIndexResponse(ReadIndexResponse response);
 
         R onForward(Forward forward);
     }

@@ -39,7 +39,7 @@ public record RaftOptions(Timing timing, Flow flow, Reads reads) {
         public Flow {
             require(maxMessageBytes > 0, "maxMessageBytes must be positive");
             require(maxInflightMessages > 0, "maxInflightMessages must be positive");
-            require(maxInflightBytes >= maxMessageBytes, "maxInflightBytes must hold one message");
+            require(maxInflightBytes >= maxMessageBytes, "maxInflightBytes must be at least maxMessageBytes");
             require(maxUncommittedBytes > 0, "maxUncommittedBytes must be positive");
             require(maxApplyingBytes > 0, "maxApplyingBytes must be positive");
             require(maxUnappliedBytes > 0, "maxUnappliedBytes must be positive");
@@ -49,7 +49,7 @@ public record RaftOptions(Timing timing, Flow flow, Reads reads) {
     /** How reads are confirmed, and how many may wait. */
     public record Reads(ReadMode mode, int leaseMarginTicks, int maxPending) {
         public Reads {
-            require(leaseMarginTicks > 0, "leaseMarginTicks must be positive: a tick may have passed only just");
+            require(leaseMarginTicks > 0, "leaseMarginTicks must be positive, because time is measured in whole ticks");
             require(maxPending > 0, "maxPending must be positive");
         }
     }

@@ -7,8 +7,8 @@ public enum ReadMode {
     /**
      * With a recent round of heartbeats, which grants a lease (thesis 6.4.1). This is only correct if no member's clock
      * runs faster than another's by more than {@code (electionTicks - 1) / (electionTicks - leaseMarginTicks)}, and if
-     * all members of the group use this setting: a member that has heard from a leader must refuse its vote for an
-     * election timeout, whatever happens to it meanwhile.
+     * all members of the group use this setting: a member that has heard from a leader must not vote for an election
+     * timeout, whatever happens to the member meanwhile.
      */
     LEASE
 }

@@ -6,7 +6,7 @@ public enum VoteKind {
     PRE_VOTE,
     ELECTION,
     /**
-     * An election that the old leader requested. Voters don't refuse it because of the leader's lease (thesis 3.10).
+     * An election that the old leader requested. Voters grant their votes in spite of the leader's lease (thesis 3.10).
      */
     TRANSFER
 }

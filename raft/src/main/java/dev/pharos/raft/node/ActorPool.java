@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The threads that run the actors of a member. Thread-safe.
  *
- * <p>A thread that has finished a turn goes on with the actor that it has given work to. So one thread takes a lone
- * proposal through the loop, the log, the loop again and the state machine, where waking another one for each step
- * would cost more than the steps. There are as many threads as actors, so an actor that blocks holds up no other one:
+ * <p>A thread that has finished a turn continues with the actor to which it has passed work. So one thread takes a
+ * single proposal through the loop, the log, the loop again and the state machine. Waking another thread for each step
+ * would cost more than the steps. There are as many threads as actors, so an actor that blocks delays no other actor:
  * work from outside the pool, such as a tick, wakes a thread for each actor that has something to do.
  */
 final class ActorPool {
@@ -29,13 +29,13 @@ final class ActorPool {
     private final List<Worker> workers = new ArrayList<>();
     private final Consumer<Throwable> onFailure;
 
-    /** The one that has worked last is first, because its caches are warm. */
+    /** The most recently active worker is first, because its caches are warm. */
     @GuardedBy("this")
     private final Deque<Worker> idle = new ArrayDeque<>();
 
     private volatile boolean isEnded;
 
-    /** @param onFailure gets the exception of an actor, which ends that actor */
+    /** @param onFailure receives the exception of an actor, which stops that actor */
     ActorPool(String suffix, List<MailboxActor<?>> actors, Consumer<Throwable> onFailure) {
         this.slots = actors.stream().map(Slot::new).toList();
         this.onFailure = onFailure;
@@ -57,7 +57,7 @@ final class ActorPool {
         }
     }
 
-    /** Starts the work that the calling actor has given to others, because its own turn may last a while yet. */
+    /** Starts the work that the calling actor has given to others, because its own turn may still take long. */
     static void shareWork() {
         if (Thread.currentThread() instanceof Worker worker) {
             worker.pool().wakeAll();
@@ -105,7 +105,7 @@ final class ActorPool {
         wakeAll();
     }
 
-    /** Lets all actors end once they have done their remaining work. */
+    /** Lets all actors stop once they have done their remaining work. */
     void close() {
         slots.forEach(this::close);
     }
@@ -169,7 +169,7 @@ final class ActorPool {
         }
     }
 
-    /** An actor, and whether a worker has it. */
+    /** An actor, and whether a worker has claimed it. */
     private static final class Slot {
         private final MailboxActor<?> actor;
         private final CountDownLatch ended = new CountDownLatch(1);

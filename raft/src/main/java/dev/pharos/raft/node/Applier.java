@@ -33,7 +33,7 @@ final class Applier<R> extends MailboxActor<Runnable> {
     private static final int MAX_AT_ONCE = 1;
 
     /** The interval at which a long batch reports that it makes progress, so that it isn't considered stalled. */
-    private static final long SIGN_OF_LIFE_NANOS = 20_000_000;
+    private static final long PROGRESS_INTERVAL_NANOS = 20_000_000;
 
     private final StateMachine<R> machine;
     private final PendingProposals<R> proposals;
@@ -103,7 +103,7 @@ final class Applier<R> extends MailboxActor<Runnable> {
         for (Entry entry : entries) {
             Invariant.check(
                     entry.index() == applied.index() + 1,
-                    "entries are applied one after the other",
+                    "entries are applied in order and without gaps",
                     entry.index(),
                     applied.index());
             proposals.settle(entry);
@@ -127,7 +127,7 @@ final class Applier<R> extends MailboxActor<Runnable> {
      * repeats the last reported index.
      */
     private void reportProgressIfDue() {
-        if (stopwatch.lap() - reportedNanos >= SIGN_OF_LIFE_NANOS) {
+        if (stopwatch.lap() - reportedNanos >= PROGRESS_INTERVAL_NANOS) {
             report(reported);
         }
     }
@@ -144,12 +144,12 @@ final class Applier<R> extends MailboxActor<Runnable> {
         if (accepted) {
             membership = MembershipChanger.apply(membership, change).membership();
         }
-        List<Runnable> answers = new ArrayList<>();
+        List<Runnable> completions = new ArrayList<>();
         machine.applyMembership(
-                entry, membership, (requestId, result) -> answers.add(() -> proposals.complete(requestId, result)));
+                entry, membership, (requestId, result) -> completions.add(() -> proposals.complete(requestId, result)));
         sink.membershipApplied(membership);
         report(entry.index());
         // Only now, because the caller may propose the next change as soon as it has the result.
-        answers.forEach(Runnable::run);
+        completions.forEach(Runnable::run);
     }
 }

@@ -34,7 +34,7 @@ record ForceNewCluster(long self, MembershipChange promotion) {
      */
     RecoveredLog in(RecoveredLog log, AppliedState machine) {
         if (machine.applied().index() > lastIndex(log)) {
-            // The log has lost its end. The start that follows reports this.
+            // The end of the log is missing. The startup that follows reports this error.
             return log;
         }
         List<MembershipChange> changes = changes(membershipAt(lastIndex(log), log, machine));
@@ -77,7 +77,7 @@ record ForceNewCluster(long self, MembershipChange promotion) {
         }
         if (!rest.contains(self)) {
             throw new IllegalStateException(
-                    "cannot go on alone: by its log, the group is without this member: " + rest);
+                    "cannot force a new cluster: this member is not in the membership recorded in its WAL: " + rest);
         }
         if (rest.isLearner(self)) {
             changes.add(promotion);

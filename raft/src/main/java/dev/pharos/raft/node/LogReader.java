@@ -10,13 +10,13 @@ import java.util.List;
 final class LogReader extends MailboxActor<DiskReadRequest> {
     private static final int MAX_AT_ONCE = 16;
 
-    private final WalEntryReader past;
+    private final WalEntryReader walReader;
     private final long maxBytes;
     private final Mailbox<LoopInput> toLoop;
 
-    LogReader(WalEntryReader past, long maxBytes, Mailbox<LoopInput> toLoop) {
+    LogReader(WalEntryReader walReader, long maxBytes, Mailbox<LoopInput> toLoop) {
         super("the log reader", new Mailbox<>(Integer.MAX_VALUE), MAX_AT_ONCE);
-        this.past = past;
+        this.walReader = walReader;
         this.maxBytes = maxBytes;
         this.toLoop = toLoop;
     }
@@ -27,15 +27,15 @@ final class LogReader extends MailboxActor<DiskReadRequest> {
     }
 
     @Override
-    void take(List<DiskReadRequest> recalls) {
-        for (DiskReadRequest readRequest : recalls) {
-            List<Entry> entries = past.read(readRequest.member(), readRequest.span(), maxBytes);
+    void take(List<DiskReadRequest> requests) {
+        for (DiskReadRequest readRequest : requests) {
+            List<Entry> entries = walReader.read(readRequest.member(), readRequest.span(), maxBytes);
             toLoop.put(loop -> loop.core().entriesRead(readRequest, entries));
         }
     }
 
     @Override
     void ended() {
-        past.close();
+        walReader.close();
     }
 }

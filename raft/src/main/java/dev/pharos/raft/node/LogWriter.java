@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * Writes to the log what the raft loop hands out. It persists everything that waits with one write and one sync, then
+ * Persists the output of the raft loop. It persists all pending jobs with one write and one sync, then
  * sends the messages that had to wait for it, and then confirms the writes. Any disk failure stops the member.
  */
 final class LogWriter extends MailboxActor<LogWriter.Job> {
@@ -85,8 +85,8 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
         observer.onLogWrite(entries, nanoClock.getAsLong() - before);
     }
 
-    /** Deletes snapshots that no start needs any more, and the log before the oldest remaining one. */
-    private void forgetOldSnapshots() {
+    /** Deletes snapshots that recovery no longer needs, and the log before the oldest remaining one. */
+    private void deleteOldSnapshots() {
         ActorPool.shareWork();
         long firstIndex = log.release(snapshots.keepNewest(), neededFrom);
         toLoop.put(loop -> loop.core().diskStartsAt(firstIndex));
@@ -121,7 +121,7 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
             long number = write.number();
             toLoop.put(loop -> loop.core().persisted(number));
             if (write.install().isPresent()) {
-                forgetOldSnapshots();
+                deleteOldSnapshots();
             }
         }
     }
@@ -137,7 +137,7 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
 
         /**
          * Skips the marker if the leader has sent a newer snapshot while this member saved its own. The log after the
-         * older one has been deleted by then, so a start must not use it.
+         * older one has been deleted by then, so recovery must not use that snapshot.
          */
         @Override
         public Optional<WalWrite> prepare() {
@@ -150,7 +150,7 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
 
         @Override
         public void finish() {
-            forgetOldSnapshots();
+            deleteOldSnapshots();
             done.run();
         }
     }

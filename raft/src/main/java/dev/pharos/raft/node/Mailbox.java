@@ -15,7 +15,7 @@ final class Mailbox<T> {
         this.capacity = capacity;
     }
 
-    /** Sets what wakes the consumer. */
+    /** Sets the callback that wakes the consumer. */
     void setWakeUp(Runnable action) {
         wakeUp = action;
     }

@@ -23,15 +23,16 @@ public record NodeOptions(
     public record SnapshotPolicy(long everyEntries, long everyBytes, long keepEntries) {
         public SnapshotPolicy {
             if (everyEntries < 1 || everyBytes < 1 || keepEntries < 0) {
-                throw new IllegalArgumentException("a snapshot policy counts from 1: " + everyEntries + " entries, "
-                        + everyBytes + " bytes, keep " + keepEntries);
+                throw new IllegalArgumentException(
+                        "snapshot intervals must be positive and keepEntries must not be negative: everyEntries="
+                                + everyEntries + ", everyBytes=" + everyBytes + ", keepEntries=" + keepEntries);
             }
         }
     }
 
     public NodeOptions {
         if (maxPendingProposals < 1 || mailboxCapacity < 1 || maxUnappliedEntries < 1 || timeoutTicks < 1) {
-            throw new IllegalArgumentException("bounds count from 1: " + maxPendingProposals + " proposals, "
+            throw new IllegalArgumentException("all limits must be positive: " + maxPendingProposals + " proposals, "
                     + mailboxCapacity + " inputs, " + maxUnappliedEntries + " unapplied entries, " + timeoutTicks
                     + " ticks");
         }

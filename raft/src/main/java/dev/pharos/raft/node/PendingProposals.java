@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 /**
  * The proposals that wait for a result on this member.
  *
- * <p>Three threads share this object: callers add proposals, the apply thread completes them, and the raft loop lets
- * them time out. Each proposal is removed exactly once, and the thread that removes it completes the future.
+ * <p>Three threads share this object: callers add proposals, the apply thread completes them, and the raft loop expires
+ * them. Each proposal is removed exactly once, and the thread that removes it completes the future.
  */
 final class PendingProposals<R> implements ProposalResults<R> {
     private record Pending<R>(long requestId, CompletableFuture<R> future) {}
@@ -61,9 +61,9 @@ final class PendingProposals<R> implements ProposalResults<R> {
     CompletableFuture<R> register(long requestId) {
         CompletableFuture<R> future = new CompletableFuture<>();
         if (byRequest.size() >= capacity) {
-            future.completeExceptionally(new OverloadedException("too many proposals wait for an answer"));
+            future.completeExceptionally(new OverloadedException("too many pending proposals"));
         } else if (byRequest.putIfAbsent(requestId, new Pending<>(requestId, future)) != null) {
-            throw new IllegalArgumentException("request id " + requestId + " is in use");
+            throw new IllegalArgumentException("request ID " + requestId + " is already in use");
         }
         return future;
     }
@@ -114,21 +114,21 @@ final class PendingProposals<R> implements ProposalResults<R> {
         }
         Placed placed = byIndex.remove(applied.index());
         if (placed != null && placed.term() != applied.term()) {
-            giveUp(placed);
+            failOverwritten(placed);
         }
         if (applied.term() > settledTerm) {
             settledTerm = applied.term();
             byIndex.forEach((index, later) -> {
                 if (later.term() < applied.term()) {
                     byIndex.remove(index);
-                    giveUp(later);
+                    failOverwritten(later);
                 }
             });
         }
     }
 
-    private void giveUp(Placed placed) {
-        fail(placed.requestId(), new NotLeaderException("another leader's entry took its place"));
+    private void failOverwritten(Placed placed) {
+        fail(placed.requestId(), new NotLeaderException("the proposal was overwritten by another leader"));
     }
 
     /**
@@ -164,21 +164,21 @@ final class PendingProposals<R> implements ProposalResults<R> {
      * queues.
      */
     void expire(long nowTick) {
-        expire(orphans, nowTick, () -> new LeaderLostException("the leader that had it leads no more"));
+        expire(orphans, nowTick, () -> new LeaderLostException("the leader changed before the proposal was applied"));
         expire(
                 deadlines,
                 nowTick,
-                () -> new ProposalOutcomeUnknownException("no answer within " + timeoutTicks + " ticks"));
+                () -> new ProposalOutcomeUnknownException("the proposal timed out after " + timeoutTicks + " ticks"));
     }
 
-    private void expire(ArrayDeque<Deadline> line, long nowTick, Supplier<RaftException> reason) {
-        while (!line.isEmpty()) {
-            Deadline first = line.getFirst();
+    private void expire(ArrayDeque<Deadline> queue, long nowTick, Supplier<RaftException> reason) {
+        while (!queue.isEmpty()) {
+            Deadline first = queue.getFirst();
             boolean waiting = isWaiting(first);
             if (waiting && first.tick() > nowTick) {
                 return;
             }
-            line.removeFirst();
+            queue.removeFirst();
             if (waiting) {
                 fail(first.pending().requestId(), reason.get());
             }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The linearizable reads that wait for their index, and then for the state machine to apply it. All reads that arrive
  * in one turn of the raft loop share a request to the core, and only one request is open at a time. A request without a
- * response is repeated with the same context. A response to any of the copies is valid, because each was sent after the
+ * response is retried with the same context. A response to any of the copies is valid, because each was sent after the
  * reads arrived. A context is never used for two requests. Owned by the raft loop.
  */
 final class PendingReads {
@@ -33,7 +33,7 @@ final class PendingReads {
     private final int capacity;
     private final int timeoutTicks;
     private final int retryTicks;
-    private long questions;
+    private long requestCount;
 
     private final ArrayDeque<Read> waiting = new ArrayDeque<>();
     private ArrayDeque<Read> asked = new ArrayDeque<>();
@@ -52,7 +52,7 @@ final class PendingReads {
 
     void add(CompletableFuture<Long> future, long nowTick) {
         if (waiting.size() + asked.size() + grantedReads >= capacity) {
-            future.completeExceptionally(new OverloadedException("too many reads wait for an answer"));
+            future.completeExceptionally(new OverloadedException("too many pending reads"));
         } else {
             waiting.addLast(new Read(nowTick + timeoutTicks, future));
         }
@@ -73,10 +73,10 @@ final class PendingReads {
     }
 
     private Payload nextContext() {
-        questions++;
+        requestCount++;
         return Payload.wrap(ByteBuffer.allocate(CONTEXT_BYTES)
                 .putLong(nonce)
-                .putLong(questions)
+                .putLong(requestCount)
                 .array());
     }
 
@@ -103,26 +103,26 @@ final class PendingReads {
         if (asked.isEmpty()) {
             openContext = null;
         }
-        granted.removeIf(group -> giveUp(group, nowTick));
+        granted.removeIf(group -> expireGranted(group, nowTick));
     }
 
     private static void expire(ArrayDeque<Read> reads, long nowTick) {
         while (!reads.isEmpty() && reads.getFirst().deadlineTick() <= nowTick) {
             reads.removeFirst()
                     .future()
-                    .completeExceptionally(new NotLeaderException("no leader confirmed the read in time"));
+                    .completeExceptionally(new NotLeaderException("timed out waiting for the read index"));
         }
     }
 
     /** Fails the reads of a group if the state machine hasn't applied their index when the last of them times out. */
-    private boolean giveUp(Granted group, long nowTick) {
+    private boolean expireGranted(Granted group, long nowTick) {
         List<Read> reads = group.reads();
         if (reads.get(reads.size() - 1).deadlineTick() > nowTick) {
             return false;
         }
         grantedReads -= reads.size();
         OverloadedException reason =
-                new OverloadedException("the state machine did not catch up with the read in time");
+                new OverloadedException("timed out waiting for the state machine to apply the read index");
         reads.forEach(read -> read.future().completeExceptionally(reason));
         return true;
     }

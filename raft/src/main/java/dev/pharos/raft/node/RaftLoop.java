@@ -211,7 +211,7 @@ final class RaftLoop extends MailboxActor<LoopInput> {
 
     void propose(long requestId, Proposal proposal) {
         if (isApplyingTooFarBehind()) {
-            proposals.fail(requestId, new OverloadedException("the state machine lags behind"));
+            proposals.fail(requestId, new OverloadedException("too many committed entries are not applied yet"));
             return;
         }
         ProposalOutcome outcome = core.propose(prepare(proposal));
@@ -230,18 +230,19 @@ final class RaftLoop extends MailboxActor<LoopInput> {
         if (now.role() == RoleName.LEADER && now.term() == term) {
             propose(requestId, proposal);
         } else {
-            proposals.fail(requestId, new NotLeaderException("this member does not lead in term " + term));
+            proposals.fail(requestId, new NotLeaderException("this member is not the leader of term " + term));
         }
     }
 
     private static RaftException explain(RejectionReason reason) {
         return switch (reason) {
             case NO_LEADER -> new NotLeaderException("no leader is known");
-            case TRANSFERRING -> new NotLeaderException("the leader is handing over");
-            case LEAVING -> new NotLeaderException("the leader is leaving the group");
-            case OVERLOADED -> new OverloadedException("too much is proposed and not committed");
-            case CHANGE_PENDING -> new MembershipChangeRejectedException("another membership change is under way");
-            case CHANGE_IMPOSSIBLE -> new MembershipChangeRejectedException("the change does not fit the membership");
+            case TRANSFERRING -> new NotLeaderException("a leadership transfer is in progress");
+            case LEAVING -> new NotLeaderException("the leader is being removed from the cluster");
+            case OVERLOADED -> new OverloadedException("the size limit for uncommitted proposals is reached");
+            case CHANGE_PENDING -> new MembershipChangeRejectedException("another membership change is in progress");
+            case CHANGE_IMPOSSIBLE ->
+                new MembershipChangeRejectedException("the change is invalid for the current membership");
         };
     }
 

@@ -48,13 +48,13 @@ import java.util.function.Predicate;
  * <p>Futures complete on the member's threads, so dependent stages must be quick and must not block. They fail with a
  * {@link RaftException}, whose type says whether it is safe to retry.
  *
- * <p>A member stops if it can't trust its disk or finds a bug in itself: it calls {@link RaftObserver#onFailure}, fails
+ * <p>A member stops if its disk fails or an invariant is violated: it calls {@link RaftObserver#onFailure}, fails
  * all futures, and acknowledges nothing after that. The process should then exit.
  *
  * @param <R> the result type of the state machine
  */
 public final class RaftNode<R> implements Inbox, AutoCloseable {
-    private static final Duration CLOSING_TIME = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final MemberStorage storage;
     private final RaftObserver observer;
@@ -170,7 +170,7 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     private RaftException rejection() {
         return stopped.get()
                 ? new NodeStoppedException("the member is stopped")
-                : new OverloadedException("the member's mailbox is full");
+                : new OverloadedException("the input queue of the Raft loop is full");
     }
 
     /** Asks the leader to transfer its leadership to {@code target}. {@link #status} shows whether it did. */
@@ -246,7 +246,7 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     private boolean finishSnapshots() {
         snapshotExecutor.shutdown();
         try {
-            return snapshotExecutor.awaitTermination(CLOSING_TIME.toMillis(), TimeUnit.MILLISECONDS);
+            return snapshotExecutor.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return snapshotExecutor.isTerminated();
@@ -259,26 +259,28 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     }
 
     private void failWaiting() {
-        parts.proposals.failAll(new ProposalOutcomeUnknownException("the member stopped before it knew the outcome"));
+        parts.proposals.failAll(
+                new ProposalOutcomeUnknownException("the member stopped before the outcome of the proposal was known"));
     }
 
     /**
      * Stops the member and closes its storage. The actors stop in the order in which work flows through them, so that
-     * work in progress is completed. After a failure, this only waits for the threads to end. If one of them doesn't
-     * end in time, this is reported as a failure, and the files stay locked because the thread may still be writing.
+     * work in progress is completed. After a failure, this only waits for the threads to exit. If a thread doesn't exit
+     * in time, this is reported as a failure, and the files stay locked because the thread may still be writing.
      * Further calls have no effect.
      */
     @Override
     public void close() {
         stopped.set(true);
         stopTicking();
-        boolean ended = actors.finish(CLOSING_TIME);
+        boolean ended = actors.finish(CLOSE_TIMEOUT);
         ended &= finishSnapshots();
         failWaiting();
         if (ended) {
             storage.close();
         } else {
-            report(new IllegalStateException("a thread of the member did not end in time; its files stay locked"));
+            report(new IllegalStateException(
+                    "timed out waiting for the Raft threads to stop; the WAL directory remains locked"));
         }
     }
 }

@@ -48,7 +48,7 @@ public final class RaftNodeBuilder<R> {
 
     RaftNodeBuilder(long self, StateMachine<R> machine, MemberStorage storage, Transport transport) {
         if (self == 0) {
-            throw new IllegalArgumentException("0 names no member");
+            throw new IllegalArgumentException("the member ID must not be 0");
         }
         this.self = self;
         this.machine = machine;
@@ -99,7 +99,7 @@ public final class RaftNodeBuilder<R> {
     /** Sets the length of a tick, the unit of all timeouts. The default is 100 ms. */
     public RaftNodeBuilder<R> tickInterval(Duration interval) {
         if (interval.isZero() || interval.isNegative()) {
-            throw new IllegalArgumentException("a tick takes time: " + interval);
+            throw new IllegalArgumentException("the tick interval must be positive: " + interval);
         }
         this.tickInterval = interval;
         return this;
@@ -112,10 +112,10 @@ public final class RaftNodeBuilder<R> {
     }
 
     /**
-     * Lets the member found a group with others that use exactly the same list, unless it has already done so according
-     * to its log. Without this, a member with an empty log waits until it is added to a group. If a founding member has
-     * lost its disk, it must not found the group again, because it has forgotten its votes. Remove it, and add it with
-     * a new id.
+     * Bootstraps a new group with the other members that use exactly the same list, unless it has already done so
+     * according to its log. Without this, a member with an empty log waits until it is added to a group. If a founding
+     * member has lost its disk, it must not bootstrap the group again, because its votes are lost. Remove it, and add
+     * it with a new id.
      */
     public RaftNodeBuilder<R> founding(List<MembershipChange> founders) {
         this.founders = List.copyOf(founders);

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** A thread-safe wrapper of the snapshot store, for the log thread and the executor that saves and loads snapshots. */
 final class SharedSnapshotStore {
-    /** If the newest snapshot is damaged, a start uses the one before it and the log after that. */
+    /** If the newest snapshot is damaged, recovery uses the previous snapshot and replays the log from there. */
     private static final int KEPT = 2;
 
     private final SnapshotStore store;

@@ -9,10 +9,10 @@ import java.util.Optional;
 
 /**
  * Applies a change to a membership. A change that would leave no voters, or doesn't fit the current membership, is
- * refused with a reason. All members decide alike, because the result depends only on the two values.
+ * rejected with a reason. All members decide alike, because the result depends only on the two values.
  */
 public final class MembershipChanger {
-    /** The next membership, or the reason why the change was refused. */
+    /** The next membership, or the reason why the change was rejected. */
     public record Outcome(Membership membership, Optional<String> rejection) {
         static Outcome taken(Membership next) {
             return new Outcome(next, Optional.empty());
@@ -32,7 +32,7 @@ public final class MembershipChanger {
                     : Outcome.rejected(present, "the configuration is not joint");
         }
         if (present.isJoint()) {
-            return Outcome.rejected(present, "the configuration is joint already");
+            return Outcome.rejected(present, "the configuration is already joint");
         }
         Draft draft = new Draft(present.voters(), present.learners(), MemberSet.EMPTY);
         MemberSet outgoing = change.entersJoint() ? present.voters() : MemberSet.EMPTY;
@@ -40,7 +40,7 @@ public final class MembershipChanger {
             draft = draft.take(step, outgoing);
         }
         if (draft.voters.isEmpty()) {
-            return Outcome.rejected(present, "nobody would be left to vote");
+            return Outcome.rejected(present, "the change would remove all voters");
         }
         LeaveMode mode = outgoing.isEmpty() ? LeaveMode.EXPLICIT : change.leaveMode();
         return Outcome.taken(new Membership(draft.voters, outgoing, draft.learners, draft.nextLearners, mode));
@@ -55,7 +55,7 @@ public final class MembershipChanger {
         Draft take(Step step, MemberSet outgoing) {
             long member = step.member();
             if (member == 0) {
-                // In etcd, a change that the state machine has refused is replaced by one without a member.
+                // In etcd, a change that the state machine has rejected is replaced by one without a member.
                 return this;
             }
             return switch (step.kind()) {

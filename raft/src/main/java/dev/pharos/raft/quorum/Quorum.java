@@ -90,7 +90,7 @@ public final class Quorum {
     public enum VoteResult {
         PENDING,
         WON,
-        /** So many voters have refused that the others can't form a majority. */
+        /** So many voters have rejected the candidate that the others can't form a majority. */
         LOST
     }
 

@@ -6,8 +6,8 @@ public interface ProposalResults<R> {
     void complete(long requestId, R result);
 
     /**
-     * Returns whether a caller on this member may still wait for the result. None does while the log is replayed, or if
-     * the command was proposed by another member. The state machine can then skip building an expensive result.
+     * Returns whether a caller on this member may still wait for the result. No caller waits while the log is replayed,
+     * or if the command was proposed by another member. The state machine can then skip building an expensive result.
      */
     default boolean isAwaited(long requestId) {
         return true;

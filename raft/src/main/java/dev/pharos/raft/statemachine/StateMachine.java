@@ -39,7 +39,7 @@ public interface StateMachine<R> {
     }
 
     /**
-     * Called when a membership change was applied, was vetoed by {@link #validateChange}, or didn't fit.
+     * Called when a membership change was applied, was vetoed by {@link #validateChange}, or was invalid.
      *
      * @param membership the membership after the entry, whether it has changed or not
      */

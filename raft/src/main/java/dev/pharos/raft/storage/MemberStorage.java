@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * {@code background} executor, which may run its tasks late, on any thread, or directly. Not thread-safe.
  */
 public final class MemberStorage implements AutoCloseable {
-    private final WalDirectory folder;
+    private final WalDirectory directory;
     private final SnapshotStore snapshots;
     private @Nullable WriteAheadLog log;
 
-    private MemberStorage(WalDirectory folder, SnapshotStore snapshots) {
-        this.folder = folder;
+    private MemberStorage(WalDirectory directory, SnapshotStore snapshots) {
+        this.directory = directory;
         this.snapshots = snapshots;
     }
 
@@ -42,21 +42,21 @@ public final class MemberStorage implements AutoCloseable {
      * Returns whether there is a log to recover. A log whose {@link #create} was interrupted by a crash doesn't count.
      */
     public boolean exists() {
-        return !SegmentFinder.find(folder.disk()).isEmpty();
+        return !SegmentFinder.find(directory.disk()).isEmpty();
     }
 
     /** Returns the member and the cluster that the log belongs to, or empty if there is no log. */
     public Optional<LogIdentity> identity() {
-        return SegmentFinder.find(folder.disk()).stream().findFirst().map(this::readIdentity);
+        return SegmentFinder.find(directory.disk()).stream().findFirst().map(this::readIdentity);
     }
 
     /** The head of a segment is durable before the segment has its name, so it can be damaged, but not torn. */
     private LogIdentity readIdentity(SegmentName segment) {
-        try (DiskFile file = folder.disk().open(segment.fileName())) {
+        try (DiskFile file = directory.disk().open(segment.fileName())) {
             RecordReader reader = new RecordReader(file, 0, Seed.ANY);
             boolean crcFirst = reader.next() == Step.RECORD && reader.type() == RecordType.CRC;
             if (!crcFirst || reader.next() != Step.RECORD || reader.type() != RecordType.METADATA) {
-                throw StorageException.at(segment.fileName(), reader.start(), "the head of the segment is damaged");
+                throw StorageException.at(segment.fileName(), reader.start(), "the segment header is damaged");
             }
             return LogIdentity.read(reader.data());
         }
@@ -65,21 +65,22 @@ public final class MemberStorage implements AutoCloseable {
     /** Creates an empty log. Fails if there is one already. */
     public RecoveredLog create(LogIdentity identity) {
         if (exists()) {
-            throw StorageException.of("there is a log in " + folder.disk().location() + " already");
+            throw StorageException.of(
+                    "a WAL already exists in " + directory.disk().location());
         }
         if (!snapshots.stored().isEmpty()) {
-            throw StorageException.of("there are snapshots, but their log is missing in "
-                    + folder.disk().location());
+            throw StorageException.of("snapshots exist, but the WAL is missing in "
+                    + directory.disk().location());
         }
-        SegmentFinder.removeUnfinished(folder.disk());
-        WriteAheadLog created = WriteAheadLog.create(folder, identity);
+        SegmentFinder.removeUnfinished(directory.disk());
+        WriteAheadLog created = WriteAheadLog.create(directory, identity);
         log = created;
         return new RecoveredLog(identity, Snapshot.NONE, HardState.INITIAL, List.of(), created);
     }
 
     /** Recovers the existing log. */
     public RecoveredLog recover() {
-        RecoveredLog recovered = new WalRecovery(folder, snapshots).run();
+        RecoveredLog recovered = new WalRecovery(directory, snapshots).run();
         log = recovered.log();
         return recovered;
     }
@@ -89,7 +90,7 @@ public final class MemberStorage implements AutoCloseable {
      * must close it.
      */
     public WalEntryReader openEntryReader() {
-        return new WalEntryReader(folder.disk());
+        return new WalEntryReader(directory.disk());
     }
 
     public SnapshotStore snapshots() {
@@ -104,7 +105,7 @@ public final class MemberStorage implements AutoCloseable {
                 log.close();
             }
         } finally {
-            folder.lock().close();
+            directory.lock().close();
         }
     }
 }

@@ -74,7 +74,7 @@ public final class RecordReader {
             return Step.END_OF_FILE;
         }
         if (size - start < RecordWriter.FRAME_BYTES) {
-            return damaged(size + 1, "a length field is cut off");
+            return damaged(size + 1, "the length field of a record is truncated");
         }
         int at = load(start, RecordWriter.FRAME_BYTES);
         long field = ByteBuffer.wrap(window).order(ByteOrder.LITTLE_ENDIAN).getLong(at);
@@ -86,14 +86,14 @@ public final class RecordReader {
         int flags = (int) (field >>> 56);
         int padding = (int) (-length & 7);
         if (length == 0 || flags != (padding == 0 ? 0 : 0x80 | padding)) {
-            return damaged(start, "no length field: " + Long.toHexString(field));
+            return damaged(start, "invalid record length field: " + Long.toHexString(field));
         }
         long recordEnd = start + RecordWriter.FRAME_BYTES + length + padding;
         if (recordEnd > size) {
-            return damaged(recordEnd, "a record of " + length + " bytes runs past the end of the file");
+            return damaged(recordEnd, "a record of " + length + " bytes extends past the end of the file");
         }
         if (length > MAX_RECORD_BYTES) {
-            return damaged(start, "a record of " + length + " bytes is too long");
+            return damaged(start, "a record of " + length + " bytes exceeds the maximum size");
         }
         try {
             return record(load(start + RecordWriter.FRAME_BYTES, (int) length), (int) length, recordEnd);
@@ -116,7 +116,7 @@ public final class RecordReader {
             }
         }
         if (number == 0) {
-            throw new MalformedRecordException("a record without a type");
+            throw new MalformedRecordException("a record has no type");
         }
         type = RecordType.numbered(number);
         data = content;
@@ -133,7 +133,8 @@ public final class RecordReader {
         if (crc.value() != expected) {
             return damaged(
                     recordEnd,
-                    "checksum is " + Integer.toHexString(crc.value()) + ", not " + Integer.toHexString(expected));
+                    "checksum mismatch: computed " + Integer.toHexString(crc.value()) + ", stored "
+                            + Integer.toHexString(expected));
         }
         validCrc = expected;
         end = recordEnd;
@@ -178,9 +179,9 @@ public final class RecordReader {
     /** Describes the result of the last {@link #next()} for error messages. */
     public String stopReason() {
         return switch (stop) {
-            case RECORD -> "a record";
-            case END_OF_FILE -> "the file ends";
-            case ZEROS -> "zeros where a record should start";
+            case RECORD -> "found a valid record";
+            case END_OF_FILE -> "unexpected end of file";
+            case ZEROS -> "found zeros where a record should start";
             case DAMAGED -> damage().reason();
         };
     }
@@ -188,7 +189,7 @@ public final class RecordReader {
     /** Returns the damage. Only valid after {@link Step#DAMAGED}. */
     DamagedRecord damage() {
         if (damage == null) {
-            throw new IllegalStateException("nothing is damaged");
+            throw new IllegalStateException("no damaged record has been read");
         }
         return damage;
     }
@@ -203,7 +204,8 @@ public final class RecordReader {
             windowStart = offset;
             windowLength = file.read(ByteBuffer.wrap(window, 0, wanted), offset);
             if (windowLength < count) {
-                throw StorageException.at(file.name(), offset + windowLength, "the file ends before its size");
+                throw StorageException.at(
+                        file.name(), offset + windowLength, "the file is shorter than its reported size");
             }
         }
         return (int) (offset - windowStart);

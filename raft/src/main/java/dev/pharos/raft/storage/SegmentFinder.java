@@ -19,8 +19,8 @@ public final class SegmentFinder {
                 .toList();
         for (int i = 1; i < segments.size(); i++) {
             if (segments.get(i).sequence() != segments.get(i - 1).sequence() + 1) {
-                throw StorageException.of(disk.location() + ": between " + segments.get(i - 1) + " and "
-                        + segments.get(i) + " a segment is missing or doubled");
+                throw StorageException.of(disk.location() + ": a WAL segment is missing or duplicated between "
+                        + segments.get(i - 1) + " and " + segments.get(i));
             }
         }
         return segments;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * full or broken, the next write of the log fails as well.
  *
  * <p>Released segments are deleted and not reused. Overwriting them with zeros takes as long as filling new ones, and
- * leftovers of their old content could be taken for a part of the log. Thread-safe.
+ * leftovers of their old content could be mistaken for a part of the log. Thread-safe.
  */
 final class SegmentPreallocator {
     static final String SUFFIX = ".tmp";
@@ -33,7 +33,7 @@ final class SegmentPreallocator {
 
     private enum State {
         NONE,
-        ASKED,
+        REQUESTED,
         FILLING,
         READY,
         CLOSED
@@ -72,7 +72,7 @@ final class SegmentPreallocator {
             if (closing || state != State.NONE) {
                 return;
             }
-            state = State.ASKED;
+            state = State.REQUESTED;
             name = number++ % 2 + SUFFIX;
         }
         try {
@@ -121,13 +121,13 @@ final class SegmentPreallocator {
             }
             state = State.FILLING;
         }
-        @Nullable DiskFile made = null;
+        @Nullable DiskFile created = null;
         try {
-            made = filled(name);
+            created = filled(name);
         } catch (StorageException e) {
-            LOG.log(System.Logger.Level.WARNING, "no spare segment could be made: {0}", e.getMessage());
+            LOG.log(System.Logger.Level.WARNING, "cannot preallocate the next WAL segment: {0}", e.getMessage());
         } finally {
-            finish(made == null ? State.NONE : State.READY, made);
+            finish(created == null ? State.NONE : State.READY, created);
         }
     }
 
@@ -137,7 +137,7 @@ final class SegmentPreallocator {
         try {
             for (long at = 0; at < bytes && !isClosing(); at += WRITE_BYTES) {
                 fill(file, at, Math.min(bytes, at + WRITE_BYTES));
-                // Syncs after each piece. Otherwise the syncs of the log would have to wait for a whole segment.
+                // Syncs after each chunk. Otherwise the syncs of the log would have to wait for a whole segment.
                 file.sync();
             }
             done = !isClosing();
@@ -154,9 +154,9 @@ final class SegmentPreallocator {
         return closing;
     }
 
-    private synchronized void finish(State next, @Nullable DiskFile made) {
+    private synchronized void finish(State next, @Nullable DiskFile created) {
         state = next;
-        ready = made;
+        ready = created;
         notifyAll();
     }
 }

@@ -60,11 +60,17 @@ public final class SnapshotStore {
         try {
             Snapshot snapshot = SnapshotFileCodec.decode(content(name));
             if (!snapshot.at().equals(at)) {
-                throw new MalformedRecordException("the file holds the snapshot at " + snapshot.at());
+                throw new MalformedRecordException(
+                        "the file contains a different snapshot, at term/index " + snapshot.at());
             }
             return Optional.of(snapshot);
         } catch (MalformedRecordException e) {
-            LOG.log(System.Logger.Level.WARNING, "{0}/{1} is put aside: {2}", disk.location(), name, e.getMessage());
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "snapshot file {0}/{1} is damaged; renaming it to *.broken: {2}",
+                    disk.location(),
+                    name,
+                    e.getMessage());
             disk.rename(name, name + BROKEN);
             disk.syncDirectory();
             return Optional.empty();
@@ -98,8 +104,8 @@ public final class SnapshotStore {
     }
 
     /**
-     * Deletes unfinished files and the snapshots without one of the log's {@code markers}. No start uses them, and
-     * {@link #keepNewest} must not count them.
+     * Deletes unfinished files and the snapshots without one of the log's {@code markers}. Recovery never uses them,
+     * and {@link #keepNewest} must not count them.
      */
     void keepMarked(Collection<EntryId> markers) {
         for (String name : disk.list()) {
@@ -115,12 +121,12 @@ public final class SnapshotStore {
         try (DiskFile file = disk.open(name)) {
             long size = file.size();
             if (size > MAX_FILE_BYTES) {
-                throw StorageException.of(name + " of " + size + " bytes is too large");
+                throw StorageException.of("snapshot file " + name + " is too large to load: " + size + " bytes");
             }
             byte[] bytes = new byte[(int) size];
             int count = file.read(ByteBuffer.wrap(bytes), 0);
             if (count < size) {
-                throw StorageException.at(name, count, "the file ends before its size");
+                throw StorageException.at(name, count, "the file is shorter than its reported size");
             }
             return Payload.wrap(bytes);
         }
@@ -163,7 +169,7 @@ public final class SnapshotStore {
                 }
             }
             if (checksum(content.array(), data.position(), data.remaining()) != crc) {
-                throw new MalformedRecordException("the checksum of the snapshot does not match");
+                throw new MalformedRecordException("snapshot checksum mismatch");
             }
             return SnapshotCodec.read(data);
         }

@@ -14,10 +14,10 @@ import java.util.OptionalLong;
  * was acknowledged.
  *
  * <p>This follows the rule of etcd, which looks for zeros in pieces of 512 bytes of the record's data, with intentional
- * differences. To avoid taking a few flipped bits for a torn write, the hole must reach to the end of its piece even if
- * the record ends earlier, the frame must agree with the header after it as far as that can be checked, and
- * {@link #hasLaterBatch} must find no later batch. To recognize sectors of which only half was written, the pieces
- * are half a sector long.
+ * differences. To avoid mistaking a few flipped bits for a torn write, the hole must reach to the end of its piece even
+ * if the record ends earlier, the frame must agree with the header after it as far as that can be checked, and
+ * {@link #hasLaterBatch} must find no later batch. To recognize sectors of which only half was written, the pieces are
+ * half a sector long.
  */
 final class TornWriteDetector {
     /** Half a sector of 512 bytes. */

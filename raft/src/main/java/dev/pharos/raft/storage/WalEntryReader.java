@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WalEntryReader implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(WalEntryReader.class.getName());
-    private static final int MAX_PLACES = 4;
+    private static final int MAX_POSITIONS = 4;
 
-    private record Place(long next, EntryCursor cursor) {}
+    private record ReadPosition(long next, EntryCursor cursor) {}
 
     private final Disk disk;
-    private final Map<Long, Place> places = new LinkedHashMap<>();
+    private final Map<Long, ReadPosition> positions = new LinkedHashMap<>();
 
     WalEntryReader(Disk disk) {
         this.disk = disk;
@@ -45,19 +45,19 @@ public final class WalEntryReader implements AutoCloseable {
      * @param reader the member that the entries are for
      */
     public List<Entry> read(long reader, EntrySpan span, long maxBytes) {
-        Place place = places.remove(reader);
-        List<Entry> read = place == null ? List.of() : continueReading(reader, place, span, maxBytes);
+        ReadPosition position = positions.remove(reader);
+        List<Entry> read = position == null ? List.of() : continueReading(reader, position, span, maxBytes);
         // If the segment was still being written, the cursor may have reached its end too early.
         return read.isEmpty() ? startReading(reader, span, maxBytes) : read;
     }
 
-    private List<Entry> continueReading(long reader, Place place, EntrySpan span, long maxBytes) {
-        if (place.next() != span.first()) {
-            place.cursor().close();
+    private List<Entry> continueReading(long reader, ReadPosition position, EntrySpan span, long maxBytes) {
+        if (position.next() != span.first()) {
+            position.cursor().close();
             return List.of();
         }
         try {
-            return readAt(reader, place.cursor(), span, maxBytes);
+            return readAt(reader, position.cursor(), span, maxBytes);
         } catch (StorageException outdated) {
             return List.of();
         }
@@ -68,7 +68,10 @@ public final class WalEntryReader implements AutoCloseable {
             Optional<SegmentName> start = segmentWith(span.first());
             return start.isPresent() ? readAt(reader, new EntryCursor(disk, start.get()), span, maxBytes) : List.of();
         } catch (StorageException failure) {
-            LOG.log(System.Logger.Level.WARNING, "entries cannot be read back: {0}", failure.getMessage());
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "cannot read entries from the WAL for a lagging member: {0}",
+                    failure.getMessage());
             return List.of();
         }
     }
@@ -90,7 +93,7 @@ public final class WalEntryReader implements AutoCloseable {
             keep = !read.isEmpty();
             if (keep) {
                 long next = read.get(read.size() - 1).index() + 1;
-                keep(reader, new Place(next, cursor));
+                keep(reader, new ReadPosition(next, cursor));
             }
             return read;
         } finally {
@@ -100,10 +103,10 @@ public final class WalEntryReader implements AutoCloseable {
         }
     }
 
-    private void keep(long reader, Place place) {
-        places.put(reader, place);
-        if (places.size() > MAX_PLACES) {
-            Iterator<Place> oldest = places.values().iterator();
+    private void keep(long reader, ReadPosition position) {
+        positions.put(reader, position);
+        if (positions.size() > MAX_POSITIONS) {
+            Iterator<ReadPosition> oldest = positions.values().iterator();
             oldest.next().cursor().close();
             oldest.remove();
         }
@@ -111,8 +114,8 @@ public final class WalEntryReader implements AutoCloseable {
 
     @Override
     public void close() {
-        places.values().forEach(place -> place.cursor().close());
-        places.clear();
+        positions.values().forEach(position -> position.cursor().close());
+        positions.clear();
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.pharos.raft.storage;
 
 /**
- * The size of segments, and how many are kept. The first segment of a new log is shorter, because the start has to wait
+ * The size of segments, and how many are kept. The first segment of a new log is shorter, because startup has to wait
  * until it is filled with zeros. Before it is full, a segment of the normal size has been created in the background. So
  * every sync writes to a file that is already filled, which is up to twice as fast as with a growing file.
  */
@@ -10,8 +10,8 @@ public record WalOptions(long segmentBytes, long firstSegmentBytes, SegmentReten
 
     public WalOptions {
         if (segmentBytes <= 0 || firstSegmentBytes <= 0 || firstSegmentBytes > segmentBytes) {
-            throw new IllegalArgumentException(
-                    "no segments of " + segmentBytes + " bytes after a first one of " + firstSegmentBytes);
+            throw new IllegalArgumentException("firstSegmentBytes (" + firstSegmentBytes
+                    + ") must be between 1 and segmentBytes (" + segmentBytes + ")");
         }
     }
 
@@ -28,21 +28,22 @@ public record WalOptions(long segmentBytes, long firstSegmentBytes, SegmentReten
     }
 
     /**
-     * How many segments to keep on disk for lagging members, although a start doesn't need them.
+     * How many segments to keep on disk for lagging members, although recovery doesn't need them.
      *
      * @param usually how many segments are always kept
-     * @param atMost how many are kept while a lagging member may return and need them; fewer if less than that is
-     *     free on the disk
+     * @param atMost how many are kept while a lagging member may return and need them; fewer if the disk has less
+     *     free space than that
      */
     public record SegmentRetention(int usually, int atMost) {
         private static final int MANY = 32;
 
-        /** Keeps what a start needs, and more while a lagging member may return. */
+        /** Keeps the segments that recovery needs, and more while a lagging member may return. */
         static final SegmentRetention SMALL = keeping(1);
 
         public SegmentRetention {
             if (usually < 1 || atMost < usually) {
-                throw new IllegalArgumentException("no keeping of " + usually + " segments and at most " + atMost);
+                throw new IllegalArgumentException("the number of segments to retain (" + usually
+                        + ") must be between 1 and the maximum (" + atMost + ")");
             }
         }
 

@@ -32,23 +32,24 @@ import org.jspecify.annotations.Nullable;
 public final class WalRecovery {
     private static final System.Logger LOG = System.getLogger(WalRecovery.class.getName());
 
-    private final WalDirectory folder;
+    private final WalDirectory directory;
     private final Disk disk;
     private final SnapshotStore snapshots;
     private final List<SegmentName> segments;
 
-    WalRecovery(WalDirectory folder, SnapshotStore snapshots) {
-        this.folder = folder;
-        this.disk = folder.disk();
+    WalRecovery(WalDirectory directory, SnapshotStore snapshots) {
+        this.directory = directory;
+        this.disk = directory.disk();
         this.snapshots = snapshots;
         this.segments = SegmentFinder.find(disk);
         if (segments.isEmpty()) {
-            throw StorageException.of("there is no log in " + disk.location());
+            throw StorageException.of("no WAL found in " + disk.location());
         }
     }
 
     /**
-     * Reads all segments of a log and its newest snapshot, and repairs nothing. A torn end is no damage.
+     * Reads all segments of a log and its newest snapshot, and repairs nothing. A torn write at the end does not count
+     * as damage.
      *
      * @throws StorageException if something is damaged
      */
@@ -91,7 +92,7 @@ public final class WalRecovery {
         writeAgain(end);
         snapshots.keepMarked(summary.markers);
         WalEnd walEnd = new WalEnd(end.offset(), end.crc(), collector.last().index(), summary.hardState);
-        WriteAheadLog log = WriteAheadLog.resume(folder, summary.identity(), summary.chain, walEnd);
+        WriteAheadLog log = WriteAheadLog.resume(directory, summary.identity(), summary.chain, walEnd);
         return new RecoveredLog(summary.identity(), snapshot, hardState, collector.entries, log);
     }
 
@@ -111,7 +112,8 @@ public final class WalRecovery {
             throw StorageException.at(
                     segments.get(segments.size() - 1).fileName(),
                     end.offset(),
-                    "the log ends with " + last + ", but " + Long.toUnsignedString(stored.commit()) + " is committed");
+                    "committed entries are missing: the WAL ends at index " + last.index()
+                            + ", but the commit index is " + Long.toUnsignedString(stored.commit()));
         }
         return last.term() > stored.term()
                 ? new HardState(last.term(), 0, commit)
@@ -124,7 +126,7 @@ public final class WalRecovery {
             if (!tail.isZero()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "{0}/{1}: a torn write at byte {2} is cut off",
+                        "{0}/{1}: truncating a torn write at byte {2}; saving a copy of the segment as *.broken",
                         disk.location(),
                         newest(),
                         Long.toString(end.offset()));
@@ -189,19 +191,19 @@ public final class WalRecovery {
         @Override
         public void identity(LogIdentity found) {
             if (identity != null && !identity.equals(found)) {
-                throw new MalformedRecordException("the log of " + identity + " goes on as that of " + found);
+                throw new MalformedRecordException("the WAL contains records of both " + identity + " and " + found);
             }
             identity = found;
         }
 
         /**
-         * The checksum doesn't cover the type of a record, and entries and hard states have similar encodings. If one
-         * was taken for the other, it has values that no member writes.
+         * The checksum doesn't cover the type of a record, and entries and hard states have similar encodings. A record
+         * that was mistaken for the other type has values that no member writes.
          */
         @Override
         public void hardState(HardState found) {
             if (found.term() < hardState.term()) {
-                throw new MalformedRecordException("after " + hardState + " comes " + found);
+                throw new MalformedRecordException("the term decreases from " + hardState + " to " + found);
             }
             hardState = found;
         }
@@ -209,15 +211,15 @@ public final class WalRecovery {
         @Override
         public void entry(Entry entry) {
             if (entry.index() <= 0 || entry.term() < 0) {
-                throw new MalformedRecordException("an entry at the impossible position " + entry.id());
+                throw new MalformedRecordException("an entry has the invalid term/index " + entry.id());
             }
             if (entry.index() <= hardState.commit()) {
-                throw new MalformedRecordException(
-                        "entry " + entry.id() + " comes after " + hardState.commit() + " is committed");
+                throw new MalformedRecordException("entry " + entry.id()
+                        + " overwrites a committed entry; the commit index is " + hardState.commit());
             }
             if (isMistakenHardState(entry)) {
                 throw new MalformedRecordException("entry " + entry.id()
-                        + " replaces an entry, but looks like a hard state whose type is damaged");
+                        + " overwrites an earlier entry, but appears to be a hard state with a damaged record type");
             }
             lastIndex = entry.index();
         }
@@ -236,7 +238,7 @@ public final class WalRecovery {
         @Override
         public void marker(SnapshotMarker marker, SegmentName segment) {
             if (marker.at().index() < 0) {
-                throw new MalformedRecordException("a snapshot marker at the impossible position " + marker.at());
+                throw new MalformedRecordException("a snapshot marker has the invalid term/index " + marker.at());
             }
             markers.add(marker.at());
             lastIndex = Math.max(lastIndex, marker.at().index());
@@ -284,12 +286,12 @@ public final class WalRecovery {
                 // start a new segment for the snapshot.
                 return;
             }
-            long place = entry.index() - start.index() - 1;
-            if (place > entries.size()) {
-                throw new MalformedRecordException("entry " + entry.id() + " leaves a gap behind "
-                        + (start.index() + entries.size()) + ", starting from the snapshot at " + start);
+            long offset = entry.index() - start.index() - 1;
+            if (offset > entries.size()) {
+                throw new MalformedRecordException("the WAL has a gap between index " + (start.index() + entries.size())
+                        + " and entry " + entry.id() + " (replaying from the snapshot at " + start + ")");
             }
-            entries.subList((int) place, entries.size()).clear();
+            entries.subList((int) offset, entries.size()).clear();
             entries.add(entry);
         }
 
@@ -301,13 +303,14 @@ public final class WalRecovery {
                     entries.clear();
                 }
             } else if (at.index() > start.index() && !holds(at)) {
-                throw new MalformedRecordException("the log goes on from a snapshot at " + at + " that cannot be used");
+                throw new MalformedRecordException(
+                        "the WAL continues from the snapshot at " + at + ", whose file is missing or damaged");
             }
         }
 
         private boolean holds(EntryId at) {
-            long place = at.index() - start.index() - 1;
-            return place < entries.size() && entries.get((int) place).term() == at.term();
+            long offset = at.index() - start.index() - 1;
+            return offset < entries.size() && entries.get((int) offset).term() == at.term();
         }
 
         EntryId last() {

@@ -52,9 +52,11 @@ final class WalScanner {
         visitor.segment(segment);
         while (reader.next() == Step.RECORD) {
             try {
-                require((records == 0) == (reader.type() == RecordType.CRC), "a checksum record out of place");
-                require(records != 1 || reader.type() == RecordType.METADATA, "metadata must follow the checksum");
-                show(segment, reader);
+                require(
+                        (records == 0) == (reader.type() == RecordType.CRC),
+                        "the checksum record is missing or misplaced");
+                require(records != 1 || reader.type() == RecordType.METADATA, "the metadata record is missing");
+                visit(segment, reader);
             } catch (MalformedRecordException e) {
                 throw StorageException.at(segment.fileName(), reader.start(), String.valueOf(e.getMessage()));
             }
@@ -63,12 +65,12 @@ final class WalScanner {
         }
         if (records < HEAD_RECORDS) {
             throw StorageException.at(
-                    segment.fileName(), reader.start(), "the head of the segment is damaged: " + reader.stopReason());
+                    segment.fileName(), reader.start(), "the segment header is damaged: " + reader.stopReason());
         }
         return synced;
     }
 
-    private void show(SegmentName segment, RecordReader reader) {
+    private void visit(SegmentName segment, RecordReader reader) {
         switch (reader.type()) {
             case CRC -> {}
             case METADATA -> visitor.identity(LogIdentity.read(reader.data()));
@@ -126,15 +128,15 @@ final class WalScanner {
      * the hard state was synced, because one that only has a new commit index is written without a sync.
      */
     private static final class SyncedPrefix {
-        private long lastBinding;
+        private long lastSyncedRecordEnd;
         private long batchEnd;
         private long proven;
 
         void record(RecordType type, long end) {
             proven = Math.max(proven, batchEnd);
             switch (type) {
-                case ENTRY, MARKER -> lastBinding = end;
-                case HARD_STATE -> batchEnd = lastBinding;
+                case ENTRY, MARKER -> lastSyncedRecordEnd = end;
+                case HARD_STATE -> batchEnd = lastSyncedRecordEnd;
                 case CRC, METADATA -> {}
             }
         }

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class WriteAheadLog implements AutoCloseable {
     private static final int KEPT_BATCH_BYTES = 4 << 20;
 
-    private final OwnerThread owner = new OwnerThread("the log");
-    private final WalDirectory folder;
+    private final OwnerThread owner = new OwnerThread("the WAL");
+    private final WalDirectory directory;
     private final Disk disk;
     private final LogIdentity identity;
     private final SegmentChain chain;
@@ -52,19 +52,19 @@ public final class WriteAheadLog implements AutoCloseable {
     private HardState newest;
 
     /** Whether the batch contains anything that must be synced. */
-    private boolean binding;
+    private boolean needsSync;
 
     private long lastIndex;
     private boolean closed;
     private @Nullable Throwable failure;
 
     private WriteAheadLog(
-            WalDirectory folder, LogIdentity identity, SegmentChain chain, WalEnd end, ActiveSegment active) {
-        this.folder = folder;
-        this.disk = folder.disk();
+            WalDirectory directory, LogIdentity identity, SegmentChain chain, WalEnd end, ActiveSegment active) {
+        this.directory = directory;
+        this.disk = directory.disk();
         this.identity = identity;
         this.chain = chain;
-        this.spares = new SegmentPreallocator(disk, folder.options().segmentBytes(), folder.background());
+        this.spares = new SegmentPreallocator(disk, directory.options().segmentBytes(), directory.background());
         this.batch = new RecordWriter(end.crc());
         this.active = active;
         this.hardState = end.hardState();
@@ -76,30 +76,30 @@ public final class WriteAheadLog implements AutoCloseable {
     /**
      * Creates a log in a directory without one. After a crash during this call, the directory may still have no log.
      */
-    static WriteAheadLog create(WalDirectory folder, LogIdentity identity) {
+    static WriteAheadLog create(WalDirectory directory, LogIdentity identity) {
         RecordWriter head = new RecordWriter(0);
         head.crc();
         head.metadata(identity);
         head.marker(SnapshotMarker.ZERO);
-        long bytes = folder.options().firstSegmentBytes();
+        long bytes = directory.options().firstSegmentBytes();
         String unfinished = SegmentPreallocator.FIRST_NAME;
-        DiskFile file = folder.disk().create(unfinished);
+        DiskFile file = directory.disk().create(unfinished);
         SegmentPreallocator.fill(file, 0, bytes);
         SegmentName name = new SegmentName(0, 0);
-        ActiveSegment active = new ActiveSegment(file, bytes, 0).begin(head.content(), folder.disk(), name);
+        ActiveSegment active = new ActiveSegment(file, bytes, 0).begin(head.content(), directory.disk(), name);
         SegmentChain chain = new SegmentChain(List.of(name));
         chain.marked(0, name.sequence());
         WalEnd end = new WalEnd(head.size(), head.crcSoFar(), 0, HardState.INITIAL);
-        return new WriteAheadLog(folder, identity, chain, end, active);
+        return new WriteAheadLog(directory, identity, chain, end, active);
     }
 
     /** Continues a log that was read up to {@code end}. The newest segment must contain only zeros after that. */
-    static WriteAheadLog resume(WalDirectory folder, LogIdentity identity, SegmentChain chain, WalEnd end) {
-        DiskFile file = folder.disk().open(chain.newest().fileName());
+    static WriteAheadLog resume(WalDirectory directory, LogIdentity identity, SegmentChain chain, WalEnd end) {
+        DiskFile file = directory.disk().open(chain.newest().fileName());
         long size = file.size();
-        long segmentBytes = folder.options().segmentBytes();
+        long segmentBytes = directory.options().segmentBytes();
         long room = size > end.offset() ? Math.min(size, segmentBytes) : segmentBytes;
-        return new WriteAheadLog(folder, identity, chain, end, new ActiveSegment(file, room, end.offset()));
+        return new WriteAheadLog(directory, identity, chain, end, new ActiveSegment(file, room, end.offset()));
     }
 
     /**
@@ -131,10 +131,10 @@ public final class WriteAheadLog implements AutoCloseable {
      * recovery to ignore everything before it. The head is durable before the segment has its name, so after a crash
      * there is either the complete old log or the new one.
      */
-    private void restart(SnapshotMarker marker, HardState coming) {
+    private void restart(SnapshotMarker marker, HardState next) {
         long index = marker.at().index();
         // The entries for the rest of the commit index haven't been written yet.
-        hardState = new HardState(coming.term(), coming.vote(), Math.min(coming.commit(), index));
+        hardState = new HardState(next.term(), next.vote(), Math.min(next.commit(), index));
         newest = hardState;
         lastIndex = index;
         roll(Optional.of(marker));
@@ -153,9 +153,9 @@ public final class WriteAheadLog implements AutoCloseable {
         owner.check();
         requireUsable();
         try {
-            SegmentRetention retention = folder.options().retention();
+            SegmentRetention retention = directory.options().retention();
             int affordable = (int) Math.min(
-                    retention.atMost(), disk.freeBytes() / folder.options().segmentBytes());
+                    retention.atMost(), disk.freeBytes() / directory.options().segmentBytes());
             delete(chain.release(upToIndex, affordable));
             delete(chain.release(Math.min(upToIndex, neededFrom - 1), Math.min(retention.usually(), affordable)));
             return chain.oldest().firstIndex();
@@ -209,7 +209,7 @@ public final class WriteAheadLog implements AutoCloseable {
             try {
                 active.close();
             } finally {
-                folder.lock().close();
+                directory.lock().close();
             }
         }
     }
@@ -222,18 +222,18 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private void collect(SnapshotMarker marker) {
         batch.marker(marker);
-        binding = true;
+        needsSync = true;
         chain.marked(marker.at().index(), chain.newest().sequence());
     }
 
     private void collect(Entry entry) {
         Invariant.check(
                 entry.index() > 0 && entry.index() <= lastIndex + 1,
-                "an entry follows the log without a gap",
+                "entries are appended to the WAL without gaps",
                 entry.index(),
                 lastIndex);
         batch.entry(entry);
-        binding = true;
+        needsSync = true;
         lastIndex = entry.index();
     }
 
@@ -241,17 +241,17 @@ public final class WriteAheadLog implements AutoCloseable {
     private void flush() {
         if (!newest.equals(hardState)) {
             batch.hardState(newest);
-            binding |= newest.hasNewTermOrVote(hardState);
+            needsSync |= newest.hasNewTermOrVote(hardState);
             hardState = newest;
         }
         if (batch.isEmpty()) {
             return;
         }
         active.append(batch.content());
-        if (binding) {
+        if (needsSync) {
             active.sync();
         }
-        binding = false;
+        needsSync = false;
         batch.clear(KEPT_BATCH_BYTES);
         if (active.isFull()) {
             roll(Optional.empty());
@@ -276,7 +276,7 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     private ActiveSegment filled(DiskFile spare) {
-        return new ActiveSegment(spare, folder.options().segmentBytes(), 0);
+        return new ActiveSegment(spare, directory.options().segmentBytes(), 0);
     }
 
     /**
@@ -285,7 +285,9 @@ public final class WriteAheadLog implements AutoCloseable {
      */
     private ActiveSegment unfilled() {
         return new ActiveSegment(
-                disk.create(SegmentPreallocator.UNFILLED_NAME), folder.options().segmentBytes(), 0);
+                disk.create(SegmentPreallocator.UNFILLED_NAME),
+                directory.options().segmentBytes(),
+                0);
     }
 
     private void requireUsable() {
@@ -293,7 +295,7 @@ public final class WriteAheadLog implements AutoCloseable {
             throw StorageException.stoppedBy(failure);
         }
         if (closed) {
-            throw StorageException.of("the log in " + disk.location() + " is closed");
+            throw StorageException.of("the WAL in " + disk.location() + " is closed");
         }
     }
 

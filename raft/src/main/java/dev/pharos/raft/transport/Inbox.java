@@ -14,8 +14,8 @@ public interface Inbox {
     void unreachable(long member);
 
     /**
-     * Reports that the process of this member has probably ended. If it was the leader, the election starts at once. A
-     * wrong report does no harm to the log, and deposes no leader that a majority still follows.
+     * Reports that the process of this member has probably exited. If it was the leader, the election starts at once. A
+     * false report cannot damage the log, and cannot depose a leader that a majority still follows.
      */
     void gone(long member);
 }

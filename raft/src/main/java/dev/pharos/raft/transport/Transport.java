@@ -16,7 +16,7 @@ public interface Transport {
     void send(RaftMessage message);
 
     /**
-     * Sends a snapshot with its data. It must always report the end to {@code delivery}, because the leader sends
+     * Sends a snapshot with its data. It must always report the outcome to {@code delivery}, because the leader sends
      * nothing else to that member until then.
      */
     void sendSnapshot(InstallSnapshot message, SnapshotDelivery delivery);

@@ -22,9 +22,9 @@ class InvariantTest {
     void a_violation_reports_the_condition_and_its_values() {
         assertThatThrownBy(() -> Invariant.check(false, "fact"))
                 .isInstanceOf(InvariantViolationException.class)
-                .hasMessage("fact");
-        assertThatThrownBy(() -> Invariant.check(false, "fact", 7)).hasMessage("fact (7)");
-        assertThatThrownBy(() -> Invariant.check(false, "fact", 7, -8)).hasMessage("fact (7, -8)");
+                .hasMessage("invariant violated: fact");
+        assertThatThrownBy(() -> Invariant.check(false, "fact", 7)).hasMessage("invariant violated: fact (7)");
+        assertThatThrownBy(() -> Invariant.check(false, "fact", 7, -8)).hasMessage("invariant violated: fact (7, -8)");
     }
 
     @Test
@@ -36,8 +36,8 @@ class InvariantTest {
         assertThatThrownBy(elsewhere::join)
                 .cause()
                 .isInstanceOf(InvariantViolationException.class)
-                .hasMessageStartingWith(
-                        "the thing belongs to thread " + Thread.currentThread().getName() + ", not to ");
+                .hasMessageStartingWith("invariant violated: the thing is owned by thread "
+                        + Thread.currentThread().getName() + ", but was used by ");
     }
 
     @Test

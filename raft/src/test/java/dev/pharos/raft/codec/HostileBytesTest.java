@@ -67,7 +67,7 @@ class HostileBytesTest {
         for (String bytes : List.of("22ffffffff07", "22ffffffffffffffffff01", "7affffffff0f", "22808080808080808001")) {
             assertThatThrownBy(() -> EntryCodec.read(reader(bytes)))
                     .isInstanceOf(MalformedRecordException.class)
-                    .hasMessageContaining("claims");
+                    .hasMessageContaining("bytes remain");
         }
     }
 

@@ -130,7 +130,7 @@ class CoreFuzzTest {
             try {
                 core.step(message);
             } catch (InvariantViolationException broken) {
-                if (second && broken.getMessage().startsWith("one leader a term")) {
+                if (second && broken.getMessage().startsWith("invariant violated: a term has at most one leader")) {
                     return false;
                 }
                 throw broken;

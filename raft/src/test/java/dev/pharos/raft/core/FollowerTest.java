@@ -186,7 +186,7 @@ class FollowerTest {
             CoreTestDriver driver = EMPTY.followerOfTwo();
             assertThatThrownBy(() -> driver.core().step(fromRival))
                     .isInstanceOf(InvariantViolationException.class)
-                    .hasMessageStartingWith("one leader a term");
+                    .hasMessageStartingWith("invariant violated: a term has at most one leader");
         }
     }
 

@@ -240,7 +240,7 @@ class LeaderTest {
                 IncomingMessages.install(3, 1, CoreTestDriver.snapshot(1, 5)))) {
             assertThatThrownBy(() -> EMPTY.leader().core().step(fromRival))
                     .isInstanceOf(InvariantViolationException.class)
-                    .hasMessageStartingWith("one leader a term");
+                    .hasMessageStartingWith("invariant violated: a term has at most one leader");
         }
     }
 

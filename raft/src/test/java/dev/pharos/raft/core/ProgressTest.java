@@ -223,23 +223,23 @@ class ProgressTest {
 
     @Test
     void bytes_read_over_the_budget_reduce_the_next_budgets() {
-        progress.grantRecalls(100);
+        progress.refillDiskReadBudget(100);
         progress.startDiskRead();
-        progress.recalled(250);
-        assertThat(progress.mayRecall()).isFalse();
-        progress.grantRecalls(100);
-        assertThat(progress.mayRecall()).isFalse();
-        progress.grantRecalls(100);
-        assertThat(progress.mayRecall()).isTrue();
+        progress.onDiskRead(250);
+        assertThat(progress.mayReadDisk()).isFalse();
+        progress.refillDiskReadBudget(100);
+        assertThat(progress.mayReadDisk()).isFalse();
+        progress.refillDiskReadBudget(100);
+        assertThat(progress.mayReadDisk()).isTrue();
     }
 
     @Test
     void unused_read_budget_does_not_accumulate() {
-        progress.grantRecalls(100);
-        progress.grantRecalls(100);
+        progress.refillDiskReadBudget(100);
+        progress.refillDiskReadBudget(100);
         progress.startDiskRead();
-        progress.recalled(100);
-        assertThat(progress.mayRecall()).isFalse();
+        progress.onDiskRead(100);
+        assertThat(progress.mayReadDisk()).isFalse();
     }
 
     @Test

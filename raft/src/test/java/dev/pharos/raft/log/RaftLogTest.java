@@ -47,13 +47,13 @@ class RaftLogTest {
         List<Entry> rest = entries(3, 1, 1);
         assertThatThrownBy(() -> new RaftLog(snapshot(1, 2), rest, HardState.INITIAL, 1))
                 .isInstanceOf(InvariantViolationException.class)
-                .hasMessageContaining("not behind the log");
+                .hasMessageContaining("not before the start of the log");
         assertThatThrownBy(() -> new RaftLog(snapshot(1, 2), rest, new HardState(1, 0, 5), 2))
                 .isInstanceOf(InvariantViolationException.class)
-                .hasMessageContaining("still here");
+                .hasMessageContaining("contains all committed entries");
         assertThatThrownBy(() -> new RaftLog(snapshot(1, 2), entries(4, 1), HardState.INITIAL, 2))
                 .isInstanceOf(InvariantViolationException.class)
-                .hasMessageContaining("follow each other");
+                .hasMessageContaining("are consecutive");
     }
 
     @Test

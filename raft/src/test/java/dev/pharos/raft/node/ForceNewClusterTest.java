@@ -192,7 +192,7 @@ class ForceNewClusterTest {
             }
             assertThatThrownBy(() -> group.startAlone(gone))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("cannot go on alone");
+                    .hasMessageContaining("cannot force a new cluster");
         }
     }
 }

@@ -96,8 +96,8 @@ class MembershipChangerTest {
     @Test
     void joint_configuration_takes_no_change_but_its_end() {
         Membership joint = taken(THREE, add(4), remove(1));
-        assertRejected(joint, MembershipChange.of(add(5)), "the configuration is joint already");
-        assertRejected(joint, MembershipChange.of(add(5), add(6)), "the configuration is joint already");
+        assertRejected(joint, MembershipChange.of(add(5)), "the configuration is already joint");
+        assertRejected(joint, MembershipChange.of(add(5), add(6)), "the configuration is already joint");
         assertThat(left(joint)).isEqualTo(Membership.ofVoters(2, 3, 4));
     }
 
@@ -109,10 +109,10 @@ class MembershipChangerTest {
     @Test
     void the_last_voter_cannot_be_removed() {
         Membership one = Membership.ofVoters(1);
-        assertRejected(one, MembershipChange.of(remove(1)), "nobody would be left to vote");
-        assertRejected(one, MembershipChange.of(learner(1)), "nobody would be left to vote");
-        assertRejected(one, MembershipChange.of(remove(1), learner(2)), "nobody would be left to vote");
-        assertRejected(Membership.EMPTY, MembershipChange.of(learner(1)), "nobody would be left to vote");
+        assertRejected(one, MembershipChange.of(remove(1)), "the change would remove all voters");
+        assertRejected(one, MembershipChange.of(learner(1)), "the change would remove all voters");
+        assertRejected(one, MembershipChange.of(remove(1), learner(2)), "the change would remove all voters");
+        assertRejected(Membership.EMPTY, MembershipChange.of(learner(1)), "the change would remove all voters");
         assertThat(taken(Membership.EMPTY, add(1))).isEqualTo(one);
     }
 

@@ -52,7 +52,7 @@ class WalRecoveryTest {
     void existing_log_is_not_overwritten_and_missing_log_is_not_read() {
         try (MemberStorage storage = storage()) {
             assertThat(storage.exists()).isFalse();
-            assertThatThrownBy(storage::recover).hasMessageContaining("no log");
+            assertThatThrownBy(storage::recover).hasMessageContaining("no WAL");
             storage.create(IDENTITY);
             assertThat(storage.exists()).isTrue();
             assertThatThrownBy(() -> storage.create(IDENTITY)).hasMessageContaining("already");
@@ -83,7 +83,7 @@ class WalRecoveryTest {
     void snapshots_without_a_log_are_not_treated_as_a_new_member() {
         try (MemberStorage storage = storage()) {
             storage.snapshots().save(new Snapshot(new EntryId(1, 5), Membership.ofVoters(7), Payload.EMPTY));
-            assertThatThrownBy(() -> storage.create(IDENTITY)).hasMessageContaining("log is missing");
+            assertThatThrownBy(() -> storage.create(IDENTITY)).hasMessageContaining("WAL is missing");
         }
     }
 
@@ -177,14 +177,14 @@ class WalRecoveryTest {
             out.entry(entry(1, 1));
             out.entry(entry(1, 3));
         });
-        assertRejected("leaves a gap");
+        assertRejected("has a gap");
     }
 
     @Test
     void huge_and_negative_indexes_are_rejected_without_allocating() {
         for (long index : new long[] {Long.MAX_VALUE, Long.MIN_VALUE, -1, 0, 1L << 40}) {
             write(out -> out.entry(entry(1, index)));
-            assertRejected(index <= 0 ? "impossible position" : "leaves a gap");
+            assertRejected(index <= 0 ? "has the invalid term/index" : "has a gap");
         }
     }
 
@@ -194,7 +194,7 @@ class WalRecoveryTest {
             out.entry(entry(1, 1));
             out.hardState(new HardState(1, 1, 2));
         });
-        assertRejected("2 is committed");
+        assertRejected("the commit index is 2");
     }
 
     @Test
@@ -204,7 +204,7 @@ class WalRecoveryTest {
             out.marker(new SnapshotMarker(new EntryId(2, 50), Membership.ofVoters(7)));
             out.entry(entry(2, 51));
         });
-        assertRejected("cannot be used");
+        assertRejected("whose file is missing or damaged");
     }
 
     @Test
@@ -232,7 +232,7 @@ class WalRecoveryTest {
         assertThatThrownBy(() -> recover(mixed)).hasMessageContaining("checksum");
 
         log.delete(middle);
-        assertThatThrownBy(() -> recover(log)).hasMessageContaining("a segment is missing");
+        assertThatThrownBy(() -> recover(log)).hasMessageContaining("a WAL segment is missing");
     }
 
     @Test

@@ -27,36 +27,36 @@ public final class FileSystemDisk implements Disk {
      * The directories that this process has locked. A lock of the operating system belongs to the process and is
      * released as soon as any channel of the file is closed, so a second opener must not even touch the file.
      */
-    private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> LOCKED_BY_THIS_PROCESS = ConcurrentHashMap.newKeySet();
 
-    private final Path folder;
+    private final Path directory;
 
-    private FileSystemDisk(Path folder) {
-        this.folder = folder;
+    private FileSystemDisk(Path directory) {
+        this.directory = directory;
     }
 
     /** Opens the directory. Creates it and its missing parents, and syncs them. */
-    public static FileSystemDisk at(Path folder) {
-        Path absolute = folder.toAbsolutePath().normalize();
+    public static FileSystemDisk at(Path directory) {
+        Path absolute = directory.toAbsolutePath().normalize();
         try {
             createDirectory(absolute);
             return new FileSystemDisk(absolute.toRealPath());
         } catch (IOException e) {
-            throw StorageException.io("making", absolute.toString(), e);
+            throw StorageException.io("creating directory", absolute.toString(), e);
         }
     }
 
-    private static void createDirectory(Path folder) throws IOException {
-        Path parent = folder.getParent();
-        if (Files.isDirectory(folder) || parent == null) {
+    private static void createDirectory(Path directory) throws IOException {
+        Path parent = directory.getParent();
+        if (Files.isDirectory(directory) || parent == null) {
             return;
         }
         createDirectory(parent);
         try {
-            Files.createDirectory(folder, permissions(folder, "rwx------"));
+            Files.createDirectory(directory, permissions(directory, "rwx------"));
         } catch (FileAlreadyExistsException e) {
             // Members that start at the same time in their own directories may both create the common parent.
-            if (!Files.isDirectory(folder)) {
+            if (!Files.isDirectory(directory)) {
                 throw e;
             }
         }
@@ -65,12 +65,12 @@ public final class FileSystemDisk implements Disk {
 
     @Override
     public String location() {
-        return folder.toString();
+        return directory.toString();
     }
 
     @Override
     public List<String> list() {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName()))
                     .sorted()
                     .toList();
@@ -96,10 +96,10 @@ public final class FileSystemDisk implements Disk {
         return open("opening", name, Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
-    private DiskFile open(String action, String name, Set<OpenOption> how) {
-        Path path = folder.resolve(name);
+    private DiskFile open(String action, String name, Set<OpenOption> options) {
+        Path path = directory.resolve(name);
         try {
-            return new FileSystemFile(name, path, FileChannel.open(path, how, permissions(path, "rw-------")));
+            return new FileSystemFile(name, path, FileChannel.open(path, options, permissions(path, "rw-------")));
         } catch (IOException e) {
             throw StorageException.io(action, path.toString(), e);
         }
@@ -109,28 +109,28 @@ public final class FileSystemDisk implements Disk {
     public void rename(String from, String to) {
         try {
             Files.move(
-                    folder.resolve(from),
-                    folder.resolve(to),
+                    directory.resolve(from),
+                    directory.resolve(to),
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            throw StorageException.io("renaming", folder.resolve(from).toString(), e);
+            throw StorageException.io("renaming", directory.resolve(from).toString(), e);
         }
     }
 
     @Override
     public void delete(String name) {
         try {
-            Files.delete(folder.resolve(name));
+            Files.delete(directory.resolve(name));
         } catch (IOException e) {
-            throw StorageException.io("deleting", folder.resolve(name).toString(), e);
+            throw StorageException.io("deleting", directory.resolve(name).toString(), e);
         }
     }
 
     @Override
     public void syncDirectory() {
         try {
-            sync(folder);
+            sync(directory);
         } catch (IOException e) {
             throw StorageException.io("syncing", location(), e);
         }
@@ -139,7 +139,7 @@ public final class FileSystemDisk implements Disk {
     @Override
     public long freeBytes() {
         try {
-            return Files.getFileStore(folder).getUsableSpace();
+            return Files.getFileStore(directory).getUsableSpace();
         } catch (IOException unknown) {
             return 0;
         }
@@ -147,15 +147,15 @@ public final class FileSystemDisk implements Disk {
 
     @Override
     public DiskLock lock() {
-        if (!LOCKED_HERE.add(folder)) {
+        if (!LOCKED_BY_THIS_PROCESS.add(directory)) {
             throw StorageException.of(location() + " is in use by this process already");
         }
         boolean locked = false;
         try {
             FileChannel channel = FileChannel.open(
-                    folder.resolve(LOCK_NAME),
+                    directory.resolve(LOCK_NAME),
                     Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-                    permissions(folder, "rw-------"));
+                    permissions(directory, "rw-------"));
             DirectoryLock lock = new DirectoryLock(channel, tryLock(channel));
             locked = true;
             return lock;
@@ -163,7 +163,7 @@ public final class FileSystemDisk implements Disk {
             throw StorageException.io("locking", location(), e);
         } finally {
             if (!locked) {
-                LOCKED_HERE.remove(folder);
+                LOCKED_BY_THIS_PROCESS.remove(directory);
             }
         }
     }
@@ -183,8 +183,8 @@ public final class FileSystemDisk implements Disk {
         return lock;
     }
 
-    private static void sync(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+    private static void sync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
@@ -215,7 +215,7 @@ public final class FileSystemDisk implements Disk {
             } catch (IOException e) {
                 throw StorageException.io("unlocking", location(), e);
             } finally {
-                LOCKED_HERE.remove(folder);
+                LOCKED_BY_THIS_PROCESS.remove(directory);
             }
         }
     }
@@ -245,7 +245,7 @@ public final class FileSystemDisk implements Disk {
             try {
                 return channel.size();
             } catch (IOException e) {
-                throw StorageException.io("measuring", path.toString(), e);
+                throw StorageException.io("reading the size of", path.toString(), e);
             }
         }
 

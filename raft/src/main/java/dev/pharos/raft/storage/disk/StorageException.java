@@ -29,7 +29,7 @@ public final class StorageException extends RuntimeException {
 
     public static StorageException io(String action, String file, long offset, IOException cause) {
         return new StorageException(
-                action + " " + file + ", byte " + offset + ", failed: " + cause.getMessage(), cause);
+                action + " " + file + " at byte " + offset + " failed: " + cause.getMessage(), cause);
     }
 
     /** Returns an exception for an operation on a component that has already stopped because of {@code earlier}. */
