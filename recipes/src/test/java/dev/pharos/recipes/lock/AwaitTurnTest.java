@@ -142,7 +142,9 @@ final class AwaitTurnTest {
         }
         queue.remove(key);
         if (wasBlocked) {
-            key.waits().forEach(wait -> assertThatThrownBy(wait::join).hasMessageContaining("has left the queue"));
+            key.waits()
+                    .forEach(wait ->
+                            assertThatThrownBy(wait::join).hasMessageContaining("is no longer in the lock queue"));
         }
     }
 

@@ -37,11 +37,11 @@ public final class AddressCheck {
                 socket.setOption(StandardSocketOptions.SO_REUSEPORT, true);
             }
             return socket.bind(EventLoops.socketAddress(address));
-        } catch (IOException rejected) {
+        } catch (IOException failure) {
             if (socket != null) {
                 close(socket);
             }
-            throw ListenException.bind(address, rejected);
+            throw ListenException.bind(address, failure);
         }
     }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   waits for memory ---> sends the first chunk through gRPC ---> sends the others one by one ---> closes the call
  *          |                            |                                   |
- *          +-- refused after a timeout  +-----------------------------------+-- cancelled if the client reads nothing
+ *          +-- rejected after a timeout  +-----------------------------------+-- cancelled if the client reads nothing
  * </pre>
  *
  * <p>gRPC writes and counts the length of the whole message with the first chunk. The other chunks follow on the same
@@ -194,7 +194,7 @@ final class ChunkedResponseWriter {
         if (isEnded) {
             release();
         } else {
-            LOG.log(System.Logger.Level.ERROR, "cannot read a response completely, the call is cancelled", cause);
+            LOG.log(System.Logger.Level.ERROR, "cannot read the complete response; cancelling the call", cause);
             http2.fail(Http2Error.INTERNAL_ERROR, "the response could not be read completely");
         }
     }
@@ -214,15 +214,15 @@ final class ChunkedResponseWriter {
             if (times > 0) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "cancelled calls whose clients read nothing of the response for {0} s: {1} calls,"
-                                + " the last one had {2} of {3} bytes left, client {4}",
+                        "cancelled {1} call(s) because the client read no response data for {0} s;"
+                                + " the last call, from {4}, had {2} of {3} bytes unsent",
                         seconds,
                         times,
                         reader.remainingBytes(),
                         reader.sizeBytes(),
                         http2.ctx().channel().remoteAddress());
             }
-            http2.fail(Http2Error.ENHANCE_YOUR_CALM, "the client has read nothing for " + seconds + " s");
+            http2.fail(Http2Error.ENHANCE_YOUR_CALM, "the client read no response data for " + seconds + " s");
         } else {
             onEnd();
             call.close(EtcdError.TOO_MANY_REQUESTS.toStatus(), new Metadata());

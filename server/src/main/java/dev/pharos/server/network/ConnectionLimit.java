@@ -46,7 +46,7 @@ public final class ConnectionLimit {
     /**
      * Creates a limit for all connections and for those of one address.
      *
-     * @param onRejected called for each refused or evicted connection, on an event loop; must not block
+     * @param onRejected called for each rejected or evicted connection, on an event loop; must not block
      */
     public ConnectionLimit(int max, int maxPerAddress, WhenFull whenFull, Runnable onRejected) {
         this.maxPerAddress = maxPerAddress;
@@ -134,7 +134,7 @@ public final class ConnectionLimit {
             }
         }
 
-        /** One address gets some 94 percent of the connections, and the last ones go to addresses with few. */
+        /** One address gets about 94 percent of the connections. The rest is reserved for addresses with few. */
         private boolean exceedsShare(int own, int free) {
             return whenFull == WhenFull.REJECT && own >= FEW_CONNECTIONS && free < ((long) max + own) / RESERVE_DIVISOR;
         }
@@ -144,7 +144,7 @@ public final class ConnectionLimit {
             open.decrementAndGet();
         }
 
-        /** The listener accepts nothing more until the evicted connection has released its file. */
+        /** The listener accepts nothing more until the evicted connection has released its file descriptor. */
         private boolean evictSilent(Channel listener) {
             long now = System.nanoTime();
             ToLongFunction<Channel> silence =

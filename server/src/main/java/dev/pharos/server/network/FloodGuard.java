@@ -106,7 +106,7 @@ final class FloodGuard extends Http2FrameListenerDecorator {
     private void countIdle(ChannelHandlerContext ctx) throws Http2Exception {
         countWasted(ctx);
         if (++idleFrames > MAX_IDLE_FRAMES) {
-            throw flood(ctx, MAX_IDLE_FRAMES, "frames that ask for nothing");
+            throw flood(ctx, MAX_IDLE_FRAMES, "empty or control frames");
         }
     }
 
@@ -127,13 +127,14 @@ final class FloodGuard extends Http2FrameListenerDecorator {
         return flood(ctx, "more than " + limit + " " + kind + " in " + WINDOW_SECONDS + " s");
     }
 
-    /** Logs the reason, at most now and then, and returns the exception that closes the connection. */
+    /** Logs the reason, rate-limited, and returns the exception that closes the connection. */
     static Http2Exception flood(ChannelHandlerContext ctx, String reason) {
         long times = THROTTLE.eventsToLog();
         if (times > 0) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "closed client connections: {0}; {1} connections, the last one from {2}",
+                    "closed {1} client connection(s) because of an HTTP/2 flood;"
+                            + " the last connection, from {2}, sent {0}",
                     reason,
                     times,
                     ctx.channel().remoteAddress());

@@ -42,7 +42,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
 
     /**
      * gRPC's own error for compressed messages beyond the limit differs from that of Go servers. Therefore it accepts
-     * somewhat longer messages, and {@link GrpcRequestValidator} refuses them with the expected error.
+     * somewhat longer messages, and {@link GrpcRequestValidator} rejects them with the expected error.
      */
     private static final int EXTRA_MESSAGE_BYTES = 16 << 20;
 
@@ -79,8 +79,8 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
         }
         try {
             return new GrpcListener(builder.build().start(), http);
-        } catch (IOException rejected) {
-            throw ListenException.bind(address, rejected);
+        } catch (IOException failure) {
+            throw ListenException.bind(address, failure);
         }
     }
 
@@ -123,7 +123,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
         http.ifPresent(HttpConnectionGroup::closeImmediately);
     }
 
-    /** Refuses calls of unknown services and methods with the error messages of Go's gRPC server. Thread-safe. */
+    /** Rejects calls of unknown services and methods with the error messages of Go's gRPC server. Thread-safe. */
     private static final class UnknownMethodRegistry extends HandlerRegistry {
         private static final MethodDescriptor.Marshaller<byte[]> EMPTY = new MethodDescriptor.Marshaller<>() {
             @Override
@@ -172,7 +172,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
     }
 
     /**
-     * Puts a {@link ProtocolSniffer} in front of gRPC's own protocol negotiation. If the connection speaks gRPC, it
+     * Puts a {@link ProtocolSniffer} in front of gRPC's own protocol negotiation. If the connection uses gRPC, it
      * gets the handlers that limit messages and open calls and share the event loop fairly.
      */
     private static final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {

@@ -24,7 +24,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses HTTP/2 requests that aren't gRPC, with the same status, code and message as Go's gRPC server; gRPC Java would
+ * Rejects HTTP/2 requests that aren't gRPC, with the same status, code and message as Go's gRPC server; gRPC Java would
  * send a body and other codes. Also limits the calls that have ended, but whose streams are still open. Owned by the
  * event loop of the connection.
  */
@@ -56,7 +56,7 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
         this.accountKey = grpc.connection().newKey();
         grpc.connection().addListener(new Http2ConnectionAdapter() {
             /**
-             * gRPC would keep the stream for as long as the client likes (RFC 9113, 8.1), and with it the parsed
+             * gRPC would keep the stream until the client closes it (RFC 9113, 8.1), and with it the parsed
              * request of an admitted call.
              */
             @Override
@@ -138,7 +138,7 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
         }
     }
 
-    /** Refuses a request if necessary, without waiting for the rest of it. */
+    /** Rejects a request if necessary, without waiting for the rest of it. */
     private boolean accept(ChannelHandlerContext ctx, int streamId, Http2Headers headers, boolean endOfStream) {
         Http2Headers rejection = rejectionOf(ctx, headers);
         if (rejection == null) {

@@ -30,17 +30,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses requests that are too long, have too many parts or can't be parsed, with the codes and messages of Go's gRPC
- * server; gRPC Java would answer {@code UNKNOWN}. Responses to calls that have already ended are dropped, because the
- * event loop of the connection may have stopped.
+ * Rejects requests that are too long, have too many parts or can't be parsed, with the codes and messages of Go's gRPC
+ * server; gRPC Java would respond with {@code UNKNOWN}. Responses to calls that have already ended are dropped, because
+ * the event loop of the connection may have stopped.
  */
 final class GrpcRequestValidator {
     private GrpcRequestValidator() {}
 
-    /** The reason for refusing a request. Passed on in place of the message, so that the service never sees it. */
+    /** The reason for rejecting a request. Passed on in place of the message, so that the service never sees it. */
     private record Rejected(Status status, int requestBytes) {}
 
-    /** What a request may be. */
+    /** The limits for a request. */
     private record Bounds(int maxBytes, int maxOperations) {}
 
     static ServerServiceDefinition of(ServerServiceDefinition service, GrpcServerConfig grpc, int maxBytes) {
@@ -97,10 +97,10 @@ final class GrpcRequestValidator {
 
         @Override
         public InputStream stream(Object value) {
-            throw new UnsupportedOperationException("a server sends no requests");
+            throw new UnsupportedOperationException("a server does not send requests");
         }
 
-        /** Checks the length of compressed messages. That of others was checked before they arrived. */
+        /** Checks the length of compressed messages. Other messages were checked before they arrived. */
         @Override
         public Object parse(InputStream stream) {
             int bytes = bounds.maxBytes();
@@ -145,7 +145,7 @@ final class GrpcRequestValidator {
         }
     }
 
-    /** The call as the service sees it. After it was refused or has ended, nothing more is sent. */
+    /** The call as the service sees it. After it was rejected or has ended, nothing more is sent. */
     private static final class OriginalCall<Q, A> extends ForwardingServerCall<Q, A> {
         private final ServerCall<Object, A> call;
         private final MethodDescriptor<Q, A> descriptor;
@@ -217,7 +217,7 @@ final class GrpcRequestValidator {
         }
     }
 
-    /** Shows a refused request to the service as a cancelled call. */
+    /** Shows a rejected request to the service as a cancelled call. */
     private static final class CheckingListener<Q> extends ForwardingServerCallListener<Object> {
         private final OriginalCall<Q, ?> call;
         private final ServerCall.Listener<Q> service;
@@ -236,7 +236,7 @@ final class GrpcRequestValidator {
         }
 
         @Override
-        // The marshaller makes either a refusal or a message of the service's type.
+        // The marshaller makes either a rejection or a message of the service's type.
         @SuppressWarnings("unchecked")
         public void onMessage(Object message) {
             if (message instanceof Rejected rejection) {

@@ -81,10 +81,12 @@ public final class Http2Call {
         return budget.open(tenant != null ? tenant : Tenant.of(ctx.channel().remoteAddress()), ctx.channel());
     }
 
-    /** Clients take a refused stream for a server that is unavailable, and resume their watches. */
+    /** Clients treat {@code REFUSED_STREAM} as an unavailable server, and resume their watches. */
     public ChargedCall.Transport transport() {
         return new ChargedCall.Transport(
-                ctx.channel(), loop(), () -> fail(Http2Error.REFUSED_STREAM, "the client doesn't read its responses"));
+                ctx.channel(),
+                loop(),
+                () -> fail(Http2Error.REFUSED_STREAM, "the client is not reading its responses"));
     }
 
     ChannelHandlerContext ctx() {

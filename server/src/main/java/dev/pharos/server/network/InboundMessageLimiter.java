@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the size and memory of gRPC messages that arrive in several frames. A message whose announced length is too
- * large is refused when its first bytes arrive, as Go's server does. The data of incomplete messages counts against a
+ * large is rejected when its first bytes arrive, as Go's server does. The data of incomplete messages counts against a
  * budget, because gRPC buffers it. For calls with a single request, it counts until the client has closed its side of
  * the stream; for streams of requests, until the service has read it. Owned by the event loop of the connection.
  */
@@ -36,7 +36,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
     /** The prefix of a gRPC message: the compression flag and the length. */
     private static final int PREFIX_BYTES = 5;
 
-    /** Smaller pieces are copied together, because each would keep alive the whole buffer it was read into. */
+    /** Smaller fragments are copied together, because each would keep alive the whole buffer it was read into. */
     private static final int SMALL_BYTES = 16 * 1024;
 
     /** Clients send messages in frames of kilobytes; only the last one of a message may be shorter than this. */
@@ -286,7 +286,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
         }
     }
 
-    /** A report may refuse calls, which must not happen while gRPC reads one of them. */
+    /** A report may reject calls, which must not happen while gRPC reads one of them. */
     private void reportLater(ChannelHandlerContext ctx) {
         if (reportedBytes > 0 && !isReportScheduled && !ctx.executor().isShuttingDown()) {
             isReportScheduled = true;
@@ -363,7 +363,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
                 + (stream.getProperty(streamingKey) instanceof RequestQueue queue ? queue.bytes : 0);
     }
 
-    /** Refuses a call. The service sees a cancelled call, and the rest of the request is ignored. */
+    /** Rejects a call. The service sees a cancelled call, and the rest of the request is ignored. */
     private void reject(ChannelHandlerContext ctx, Http2Stream stream, Status status) throws Http2Exception {
         stream.removeProperty(streamingKey);
         discard(stream);

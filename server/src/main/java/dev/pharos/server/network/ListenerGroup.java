@@ -64,10 +64,10 @@ public final class ListenerGroup {
                                 ? GrpcListener.open(address, options, protocols, loops, limit)
                                 : HttpListener.open(address, options, protocols, loops, limit));
             }
-        } catch (RuntimeException rejected) {
+        } catch (RuntimeException failure) {
             opened.forEach(BoundListener::shutdown);
             opened.forEach(BoundListener::shutdownNow);
-            throw rejected;
+            throw failure;
         }
         return new ListenerGroup(options, List.copyOf(opened));
     }

@@ -13,7 +13,7 @@ public record ListenerProtocols(
         Optional<GrpcServerConfig> grpc, Optional<HttpPipeline> http, Optional<TlsAcceptor> tls) {
     public ListenerProtocols {
         if (grpc.isEmpty() && http.isEmpty()) {
-            throw new IllegalArgumentException("a listener needs a protocol");
+            throw new IllegalArgumentException("a listener requires at least one protocol");
         }
     }
 

@@ -68,7 +68,7 @@ public final class ListeningProcess {
                 }
             }
         } catch (IOException hidden) {
-            // The process has ended or belongs to another user.
+            // The process has exited or belongs to another user.
         }
         return false;
     }

@@ -23,10 +23,10 @@ import java.util.concurrent.Semaphore;
 
 /**
  * The service {@code pharospb.Calls}: a stream that carries unary calls. Each of them passes the same interceptors and
- * tracers as a call that comes alone, so permissions, shares, audit and metrics can't differ. Thread-safe.
+ * tracers as a separate RPC, so permissions, shares, audit and metrics can't differ. Thread-safe.
  */
 public final class MultiplexService {
-    /** Each stream has turns of its own on the event loop. A client needs further ones only when its token changes. */
+    /** Each stream gets its own event loop time slices. A client needs more streams only when its token changes. */
     private static final int MAX_STREAMS_PER_CONNECTION = 8;
 
     private static final AttributeKey<Semaphore> PERMITS = AttributeKey.valueOf(MultiplexService.class, "permits");
@@ -40,7 +40,7 @@ public final class MultiplexService {
     /**
      * Creates the service.
      *
-     * @param services those whose calls the stream carries
+     * @param services the services whose calls the stream carries
      */
     public MultiplexService(GrpcServerConfig services, FairBudget memory) {
         this.memory = memory;

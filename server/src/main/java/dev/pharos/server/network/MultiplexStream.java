@@ -43,11 +43,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One stream of the {@link MultiplexService}.
  *
- * <p>Calls that wait to be started, and answers that wait for the client to read, are charged to the tenant. While it
- * has no room for more, new calls are declined. Calls are started for a turn at a time, as other connections are read.
- * Long responses go out in parts, in turns with others.
+ * <p>Calls that wait to be started, and responses that the client has not read, are charged to the tenant. While the
+ * tenant exceeds its share, new calls are declined. Calls are started for one time slice at a time, as other
+ * connections are read. Long responses are sent in parts, interleaved with other responses.
  *
- * <p>Owned by the event loop of the connection. Services answer on any thread.
+ * <p>Owned by the event loop of the connection. Services respond on any thread.
  */
 final class MultiplexStream extends ServerCall.Listener<CallBatch> {
 
@@ -108,7 +108,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         startCalls();
     }
 
-    /** A scheduled task runs after the loop has looked at its other connections, unlike one that is executed. */
+    /** A scheduled task runs after the loop has polled its other connections, unlike a task passed to execute. */
     private void startCalls() {
         long began = System.nanoTime() - busyNanos;
         while (!isEnded && !unstarted.isEmpty()) {
@@ -133,7 +133,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
                 earlier.cancel();
             }
         } else if (earlier != null) {
-            close(Status.INVALID_ARGUMENT.withDescription("two open calls have the ID " + call.getId()));
+            close(Status.INVALID_ARGUMENT.withDescription("two open calls have the same ID " + call.getId()));
         } else if (method == null || isDraining || memory.isOverdrawn()) {
             declined.add(call.getId());
         } else {
@@ -189,7 +189,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         memory.close();
     }
 
-    /** Any thread. Answers that are ready by the time the loop gets to it share a batch. */
+    /** Any thread. Responses that are ready when the loop runs the task share a batch. */
     private void sendSoon() {
         if (isSendScheduled.compareAndSet(false, true) && !http2.loop().isShutdown()) {
             http2.loop().execute(this::send);
@@ -209,19 +209,19 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         } else if (hasAnswers()) {
             sendSoon();
         }
-        // Long responses of a client that reads don't hold up its other calls.
+        // Long responses of a client that reads don't delay its other calls.
         if (needsBatch && !isEnded && declined.isEmpty() && answered.size() < Multiplexing.MAX_BATCH_CALLS) {
             needsBatch = false;
             stream.request(1);
         }
     }
 
-    /** A call may have lost its answer then, so the stream must neither stay open nor end with OK. */
+    /** After a bug, a response may be lost, so the stream must neither stay open nor end with OK. */
     private void closeOnBug(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException bug) {
-            close(Status.INTERNAL.withDescription("a carried call has failed: " + bug));
+            close(Status.INTERNAL.withDescription("a multiplexed call failed: " + bug));
             throw bug;
         }
     }
@@ -411,12 +411,12 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
 
         @Override
         public void request(int messages) {
-            // The request is there already.
+            // The request has already arrived.
         }
 
         @Override
         public void sendHeaders(Metadata responseHeaders) {
-            // No carried method has any.
+            // No multiplexed method has response headers.
         }
 
         @Override

@@ -53,7 +53,8 @@ final class ResponseChunkReader {
         try {
             while (chunk.isWritable()) {
                 if (chunk.writeBytes(response, chunk.writableBytes()) < 0) {
-                    throw new EOFException(remaining - chunk.readableBytes() + " bytes are missing");
+                    throw new EOFException(
+                            "the response ended " + (remaining - chunk.readableBytes()) + " bytes early");
                 }
             }
             complete = true;

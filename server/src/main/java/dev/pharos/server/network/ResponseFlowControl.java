@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds flow control to the responses of unary calls: long responses are sent in chunks as fast as the client reads
- * them, and the calls of a tenant with too many unread responses are refused. Without it, gRPC copies each response
+ * them, and the calls of a tenant with too many unread responses are rejected. Without it, gRPC copies each response
  * completely into native memory before it sends the first byte, and keeps it until the client has read the last one.
  */
 final class ResponseFlowControl {
@@ -108,7 +108,7 @@ final class ResponseFlowControl {
             return descriptor;
         }
 
-        /** Returns whether the service may run. A write can't be refused any more when its response is there. */
+        /** Returns whether the service may run. A write can no longer be rejected once its response exists. */
         boolean admit() {
             if (http2 == null || isClosed) {
                 return true;

@@ -5,12 +5,12 @@ import dev.pharos.wire.internal.FairBudget;
 import java.time.Duration;
 
 /**
- * Limits for responses that clients read slowly and for calls whose refusals they have not read. All listeners of a
+ * Limits for responses that clients read slowly and for calls whose rejections they have not read. All listeners of a
  * server share one instance. Thread-safe.
  *
  * @param worker reads the chunks of long responses, which may have to come from disk
  * @param responseMemory native memory for all responses that are being sent
- * @param rejectionMemory heap memory for refused calls, each of which counts as {@link GrpcRequestFilter#CALL_BYTES}
+ * @param rejectionMemory heap memory for rejected calls, each of which counts as {@link GrpcRequestFilter#CALL_BYTES}
  * @param timeout after this time without progress, a call whose client doesn't read a long response is cancelled
  */
 public record ResponseLimits(

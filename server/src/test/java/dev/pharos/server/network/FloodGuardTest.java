@@ -78,7 +78,7 @@ final class FloodGuardTest {
         }
         try (RawConnection client = new RawConnection(listener.port())) {
             assertThat(client.send(frames.bytes()).readToEnd())
-                    .endsWith("\u000bmore than 1000 frames that ask for nothing in 10 s");
+                    .endsWith("\u000bmore than 1000 empty or control frames in 10 s");
         }
     }
 

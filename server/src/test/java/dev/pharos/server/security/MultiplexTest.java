@@ -201,7 +201,7 @@ class MultiplexTest {
     void two_open_calls_with_one_id_end_the_stream() throws Exception {
         send(carried(1, "Put", "key: 'a'"), carried(1, "Put", "key: 'b'"));
 
-        assertThat(batches.end()).contains("two open calls have the ID 1");
+        assertThat(batches.end()).contains("two open calls have the same ID 1");
     }
 
     @Test

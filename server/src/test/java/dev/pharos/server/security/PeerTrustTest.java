@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("long")
 class PeerTrustTest {
-    private static final String OPEN_PORT = "the peer port needs no certificate";
+    private static final String OPEN_PORT = "the peer port does not require a certificate";
 
     @TempDir
     private Path folder;

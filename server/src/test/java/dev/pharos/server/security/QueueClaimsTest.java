@@ -132,7 +132,7 @@ class QueueClaimsTest {
         assertThat(idsOf(client.call("Claim", "name: 'q' lease: 1 token: 'late' count: 1")))
                 .isEmpty();
         assertThat(client.outcome("Claim", "name: 'q' lease: 2 count: 1")).isEqualTo("requested lease not found");
-        assertThat(client.outcome("Claim", "name: 'q' count: 1")).contains("a claim needs a lease");
+        assertThat(client.outcome("Claim", "name: 'q' count: 1")).contains("a claim requires a lease");
         assertThat(idsOf(client.call("Claim", "name: 'q' lease: 1 count: 1 fence_revision: 1000000")))
                 .containsExactly("a");
     }

@@ -36,12 +36,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the keys of one tenant's groups of followers up to date, with one transaction at a time, and with the
+ * Writes the acknowledgement keys for one tenant's groups of followers, with one transaction at a time, and with the
  * permissions and quotas of that tenant. The keys are attached to a lease that this member renews while there are
- * followers. So they outlast a member that dies by as long as its followers have to find another one.
+ * followers. If the member dies, the keys therefore remain for as long as its followers have to find another member.
  *
  * <p>Thread-safe: guarded by this object's monitor, which also guards the groups. The callbacks of requests are
- * lambdas that {@link #send} runs under it, which {@code GuardedBy} can't express.
+ * lambdas that {@link #send} runs under the monitor, which {@code GuardedBy} can't express.
  */
 final class FollowerAckWriter {
 
@@ -49,7 +49,7 @@ final class FollowerAckWriter {
 
     private static final int TICKS_PER_RENEWAL = 2;
 
-    /** How often keys are looked for that somebody has deleted. */
+    /** How often the writer checks for keys that another client has deleted. */
     private static final int TICKS_PER_CHECK = 5;
 
     private static final long NO_LEASE = 0;
@@ -76,13 +76,13 @@ final class FollowerAckWriter {
 
     private boolean isWriting;
 
-    /** The last request has failed, and is repeated at the next tick. */
+    /** The last request has failed, and is retried at the next tick. */
     private boolean isPaused;
 
     private int ticks;
 
     /** A transaction was rejected, so groups are written one at a time until it is known which one is the cause. */
-    private boolean isSearching;
+    private boolean isIsolatingRejection;
 
     FollowerAckWriter(KvOperations kv, LeaseOperations leases, Principal principal, int maxOperations) {
         this.principal = principal;
@@ -105,7 +105,7 @@ final class FollowerAckWriter {
     }
 
     private void schedule(FollowerGroup group) {
-        if (Objects.equals(group.wanted(), group.written)) {
+        if (Objects.equals(group.desired(), group.written)) {
             if (group.written == null) {
                 groups.remove(group.prefix, group);
                 unschedule(group);
@@ -187,7 +187,7 @@ final class FollowerAckWriter {
         }
     }
 
-    /** Returns the status of a failure that will not go away by itself. */
+    /** Returns the status of a failure that a retry cannot fix. */
     private static Optional<Status> rejectionOf(Throwable failure) {
         return CompletionCause.of(failure) instanceof StatusRuntimeException rejected
                         && !String.valueOf(rejected.getStatus().getDescription())
@@ -211,12 +211,12 @@ final class FollowerAckWriter {
         List<FollowerGroup> deleted = new ArrayList<>();
         List<FollowerGroup> created = new ArrayList<>();
         TxnRequest.Builder txn = TxnRequest.newBuilder();
-        while (batch.size() < (isSearching ? 1 : maxOperations) && !urgent.isEmpty()) {
+        while (batch.size() < (isIsolatingRejection ? 1 : maxOperations) && !urgent.isEmpty()) {
             FollowerGroup group = urgent.iterator().next();
             unschedule(group);
             batch.add(group);
-            ConsumerAck wanted = group.wanted();
-            if (wanted == null) {
+            ConsumerAck desired = group.desired();
+            if (desired == null) {
                 // Until the deletion is confirmed, the key may exist.
                 deleted.add(group);
                 txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(keyOf(group));
@@ -224,15 +224,15 @@ final class FollowerAckWriter {
                 if (group.written == null) {
                     created.add(group);
                 }
-                group.written = wanted;
+                group.written = desired;
                 txn.addSuccessBuilder()
                         .getRequestPutBuilder()
                         .setKey(keyOf(group))
-                        .setValue(ByteString.copyFromUtf8(wanted.encode()))
+                        .setValue(ByteString.copyFromUtf8(desired.encode()))
                         .setLease(lease);
             }
         }
-        isSearching &= !urgent.isEmpty();
+        isIsolatingRejection &= !urgent.isEmpty();
         send(() -> kv.txn(principal, txn.build()), done -> deleted.forEach(this::onDeleted), failure -> {
             if (CompletionCause.of(failure) instanceof StatusRuntimeException) {
                 // The gate has rejected the transaction, so there is nothing to delete when the followers leave.
@@ -245,14 +245,14 @@ final class FollowerAckWriter {
     private void onFailed(List<FollowerGroup> batch, Throwable failure) {
         Optional<Status> rejection = rejectionOf(failure);
         if (rejection.isPresent() && batch.size() == 1) {
-            isSearching = false;
+            isIsolatingRejection = false;
             rejections.put(batch.get(0).prefix, rejection.get());
             onDeleted(batch.get(0));
         } else if (KvOperations.errorOf(failure).equals(Optional.of(EtcdError.PERMISSION_DENIED))) {
             // A put needs the permission for all keys of its lease, and the user has lost one. Those keys expire.
             onLeaseLost(lease);
         } else {
-            isSearching |= rejection.isPresent();
+            isIsolatingRejection |= rejection.isPresent();
             batch.stream().filter(group -> groups.get(group.prefix) == group).forEach(urgent::add);
         }
     }
@@ -262,7 +262,9 @@ final class FollowerAckWriter {
         schedule(group);
     }
 
-    /** The name has the lease, so that a restarted member doesn't speak for followers that haven't come back yet. */
+    /**
+     * The key contains the lease ID, so a restarted member can't acknowledge for followers that haven't reconnected.
+     */
     private ByteString keyOf(FollowerGroup group) {
         return group.prefix.concat(ByteString.copyFromUtf8("member-" + Long.toHexString(lease)));
     }
@@ -285,7 +287,7 @@ final class FollowerAckWriter {
     }
 
     /**
-     * The programs of a tenant that follow one service through this member, and the key that speaks for them. Not
+     * The clients of a tenant that follow one service through this member, and their shared acknowledgement key. Not
      * thread-safe.
      */
     private static final class FollowerGroup {
@@ -299,7 +301,7 @@ final class FollowerAckWriter {
 
         private int holding;
 
-        /** What the key says, or will say after the write in progress; null if there is no key. */
+        /** The value of the key, including the effect of a write in progress; null if there is no key. */
         @Nullable
         ConsumerAck written;
 
@@ -314,16 +316,16 @@ final class FollowerAckWriter {
             holding += isHolding ? change : 0;
         }
 
-        /** Returns what the key should say; null if there should be none. */
+        /** Returns the value that the key should have; null if the key should not exist. */
         @Nullable
-        ConsumerAck wanted() {
+        ConsumerAck desired() {
             return followers == 0 ? null : new ConsumerAck(revisions.firstKey(), followers, holding);
         }
 
-        /** Whether an instance may depend on the next write. Numbers of followers are only for people. */
+        /** Whether an instance may depend on the next write. The follower counts are only informational. */
         boolean isUrgent() {
-            ConsumerAck wanted = wanted();
-            return wanted == null || written == null || wanted.revision() > written.revision();
+            ConsumerAck desired = desired();
+            return desired == null || written == null || desired.revision() > written.revision();
         }
     }
 }

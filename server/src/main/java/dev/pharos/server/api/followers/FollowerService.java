@@ -56,23 +56,23 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
     /** The objects of a position and of its group, without the prefix. */
     private static final int POSITION_BYTES = 512;
 
-    /** A follower keeps the objects of its call. */
+    /** The objects of a follower and of its call. */
     private static final int FOLLOWER_BYTES = 2048;
 
     private static final int MAX_OPERATIONS = 64;
 
-    /** How many seconds a follower counts after its stream broke. */
+    /** How many seconds a follower is retained after its stream breaks. */
     private static final int LINGER_TICKS = 10;
 
-    /** A member that lags may not know a new lease yet. */
+    /** A member that lags may not have applied the grant of a new lease yet. */
     private static final int TICKS_WITHOUT_LEASE = 2;
 
     /** Each search has a connection to every other member. */
     private static final int MAX_SEARCHES = 32;
 
     /**
-     * Stands for all addresses without a quota while authentication is disabled. If each of a thousand machines had a
-     * key of its own, each drain would cost a thousand writes.
+     * Stands for all addresses without a quota while authentication is disabled. If each of a thousand machines had its
+     * own key, each drain would cost a thousand writes.
      */
     private static final Tenant UNLIMITED_ADDRESSES = new Tenant(Tenant.Kind.ADDRESS, "followers");
 
@@ -174,7 +174,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         }));
     }
 
-    /** Never fails: a member that doesn't answer, or one of etcd, may have a watch. */
+    /** Never fails: a member that doesn't respond, or that runs etcd, is assumed to have a watch. */
     private CompletableFuture<Boolean> search(IsWatchedRequest request) {
         if (request.getKey().size() > 2 * MAX_PREFIX_BYTES || !searches.tryAcquire()) {
             return CompletableFuture.completedFuture(true);
@@ -188,7 +188,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         return any.exceptionally(unknown -> true).whenComplete((found, never) -> searches.release());
     }
 
-    /** A program with its stream. It outlasts a stream that breaks. */
+    /** A client and its stream. The follower is retained for a while if the stream breaks. */
     private final class Follower implements StreamObserver<FollowRequest> {
 
         private final ServerCallStreamObserver<FollowResponse> call;
@@ -197,7 +197,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
         private final Map<ByteString, Position> positions = new HashMap<>();
 
-        /** Null until the stream has brought all positions. */
+        /** Null until the stream has delivered all positions. */
         private @Nullable FollowerId id;
 
         /** Null until the first request. */
@@ -282,7 +282,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
             for (Position position : request.getPositionsList()) {
                 if (position.getPrefix().isEmpty() || position.getPrefix().size() > MAX_PREFIX_BYTES) {
                     return Status.INVALID_ARGUMENT.withDescription(
-                            "a prefix must have 1 to " + MAX_PREFIX_BYTES + " bytes");
+                            "a prefix must be 1 to " + MAX_PREFIX_BYTES + " bytes long");
                 }
                 if (position.getRevision() < 0) {
                     return Status.INVALID_ARGUMENT.withDescription("a revision must not be negative");
@@ -295,7 +295,8 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                 id = new FollowerId(callAccount.tenant(), request.getFollower());
                 Follower earlier = byId.put(id, this);
                 if (earlier != null) {
-                    earlier.endAndRemove(Status.ABORTED.withDescription("another stream has the same follower"));
+                    earlier.endAndRemove(
+                            Status.ABORTED.withDescription("replaced by a newer stream with the same follower ID"));
                 }
             }
             return Status.OK;
@@ -327,7 +328,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
             return true;
         }
 
-        /** A follower that sends nothing must not outlast its permission. */
+        /** A follower that sends nothing must still be removed when it loses its permission. */
         void checkPermissions(AuthState auth) {
             Tenant tenant = callAccount.tenant();
             UserPermissions granted = auth.permissionsOf(tenant.kind() == Tenant.Kind.USER ? tenant.name() : "");
@@ -339,7 +340,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
             }
         }
 
-        /** After a rejection, the client writes keys of its own, and logs why that fails. */
+        /** After a rejection, the client writes its own keys, and logs the error if that fails. */
         void tick(Map<ByteString, Status> rejections) {
             Optional<Status> rejection = rejections.isEmpty()
                     ? Optional.empty()
@@ -348,7 +349,8 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                             .findAny()
                             .map(rejections::get);
             if (rejection.isPresent() || (account != null && !payer.equals(payerFor(callAccount.tenant())))) {
-                endAndRemove(rejection.orElse(Status.ABORTED.withDescription("the quota of the address has changed")));
+                endAndRemove(rejection.orElse(
+                        Status.ABORTED.withDescription("the quota of the client address has changed")));
                 return;
             }
             ticksWithoutStream += isOpen ? 0 : 1;

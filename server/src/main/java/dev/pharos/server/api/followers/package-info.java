@@ -1,4 +1,4 @@
-/** Acknowledges drains for all programs that follow a service through this member, with one write (ADR 32). */
+/** Acknowledges drains for all clients that follow a service through this member, with one write (ADR 32). */
 @NullMarked
 package dev.pharos.server.api.followers;
 

@@ -253,7 +253,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             closed = true;
             input.clear();
             releaseMemory.run();
-            call.cancel("refused by the gateway", null);
+            call.cancel("rejected by the gateway", null);
             if (hasSingleRequest()) {
                 response.reject(status);
             } else {

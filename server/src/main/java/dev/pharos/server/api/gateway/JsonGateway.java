@@ -99,7 +99,7 @@ public final class JsonGateway {
         /**
          * Reserves memory before a response is built.
          *
-         * @param headers those of the call, which show who is charged
+         * @param headers the headers of the call, which identify the tenant to charge
          * @param bytes length of the response in protobuf
          * @return releases the memory, when the response is sent or dropped; may run more than once
          * @throws io.grpc.StatusRuntimeException if there is not enough memory
@@ -142,12 +142,12 @@ public final class JsonGateway {
         }
 
         @Override
-        public void takeOver(ChannelHandlerContext place, FullHttpRequest request, ReceiveBudget budget) {
+        public void takeOver(ChannelHandlerContext ctx, FullHttpRequest request, ReceiveBudget budget) {
             WebSocketGatewayCall call =
                     new WebSocketGatewayCall(settings, method, GrpcMetadataMapper.of(exchange), budget);
-            place.pipeline().addAfter(place.name(), null, call);
+            ctx.pipeline().addAfter(ctx.name(), null, call);
             detach(new Handshaker(exchange.head().path(), settings.maxTextBytes(), call)
-                    .handshake(place.channel(), request));
+                    .handshake(ctx.channel(), request));
         }
 
         /** A handshaker whose frame decoder reports the memory of incomplete frames to the call. */
@@ -280,7 +280,10 @@ public final class JsonGateway {
                 single = null;
                 onSingleSent.run();
                 exchange.respond(callError(
-                        status.isOk() ? Status.INTERNAL.withDescription("no response") : status, explanation));
+                        status.isOk()
+                                ? Status.INTERNAL.withDescription("the call completed without a response")
+                                : status,
+                        explanation));
             }
         }
 

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * event loop, checks the requests, and an {@link AuthorizedCall} checks again before each response, on whichever thread
  * sends it.
  *
- * <p>A member may lag behind a login or a grant that the client has just made on another one. So before it refuses a
+ * <p>A member may lag behind a login or a grant that the client has just made on another one. So before it rejects a
  * request, it catches up with the leader and checks once more.
  */
 public final class AuthInterceptor implements ServerInterceptor {
@@ -59,12 +59,12 @@ public final class AuthInterceptor implements ServerInterceptor {
     private static final long NAME_COPIES = 3;
 
     private static final Status EVICTED = Status.UNAVAILABLE.withDescription(
-            "the member is short of memory, and has ended calls of the tenant that holds the most");
+            "the member is low on memory and cancelled calls of the tenant that uses the most memory");
 
     private static final Set<EtcdError> LAG_ERRORS = Set.of(
             EtcdError.INVALID_AUTH_TOKEN, EtcdError.PERMISSION_DENIED, EtcdError.USER_EMPTY, EtcdError.USER_NOT_FOUND);
 
-    /** A service that answers a refused request inside its stream, which stays open. */
+    /** A service that responds to a rejected request inside its stream, which stays open. */
     interface RejectionListener {
         void onRejected(EtcdError error);
     }
@@ -76,11 +76,11 @@ public final class AuthInterceptor implements ServerInterceptor {
     private final TrafficMeter traffic;
     private final ChargedCall.Budgets budgets;
 
-    /** For the streams that carry unary calls, which must go on while a tenant doesn't read its watches. */
+    /** For the streams that carry unary calls, which must continue while a tenant doesn't read its watches. */
     private final ChargedCall.Budgets carrierBudgets;
 
     /**
-     * What calls may use.
+     * The resource limits for calls.
      *
      * @param callMemory heap memory for open calls and what they hold
      */
@@ -135,7 +135,7 @@ public final class AuthInterceptor implements ServerInterceptor {
         AuthorizedCall<Q, A> authorized = new AuthorizedCall<>(charged, member, rules, credentials, audit, usage);
         charged.evictableBy(() -> authorized.end(EVICTED, new Metadata()));
         if (!charged.tryAdmit(headers) && !(tenant.isAnonymous() && isFree(authorized, http2))) {
-            authorized.reject(authorized.overdrawn());
+            authorized.reject(authorized.memoryShareExceeded());
             return new ServerCall.Listener<>() {};
         }
         if (http2 != null) {
@@ -155,8 +155,8 @@ public final class AuthInterceptor implements ServerInterceptor {
     }
 
     /**
-     * Each connection may make one unary call at a time without a charge, so that strangers that fill the anonymous
-     * share keep nobody from logging in. A call of the gateway has a connection to itself.
+     * Each connection may make one unary call at a time without a charge, so that unauthenticated clients cannot block
+     * logins by filling the anonymous share. A gateway call counts as a separate connection.
      */
     private static boolean isFree(AuthorizedCall<?, ?> call, @Nullable Http2Call http2) {
         return call.getMethodDescriptor().getType() == MethodType.UNARY
@@ -164,7 +164,7 @@ public final class AuthInterceptor implements ServerInterceptor {
                 && (http2 == null || http2.tryTakeFreeCall(call.charged().account()));
     }
 
-    /** Passes the allowed requests on. The service sees a refused call as a cancelled one. */
+    /** Passes the allowed requests on. The service sees a rejected call as a cancelled one. */
     private final class AuthorizingListener<Q> extends ServerCall.Listener<Q> {
         private final AuthorizedCall<Q, ?> call;
         private final Context context;
@@ -206,10 +206,10 @@ public final class AuthInterceptor implements ServerInterceptor {
                     return;
                 }
                 identifyAgain();
-                // Refusing a batch would end the calls of earlier ones, so the stream charges for it, and declines its
-                // calls.
+                // Rejecting a batch would end the calls of earlier batches, so the stream charges for the batch and
+                // declines its calls.
                 if (call.rpc() != Rpc.MULTIPLEX && !call.charged().tryHoldRequest(retainedBytes(request))) {
-                    call.reject(call.overdrawn());
+                    call.reject(call.memoryShareExceeded());
                     return;
                 }
                 Optional<RequestRejectedException> rejection = call.authorize(request);
@@ -226,7 +226,7 @@ public final class AuthInterceptor implements ServerInterceptor {
             return FieldCount.heapBytes(message) + (keepsCopies ? NAME_COPIES * message.getSerializedSize() : 0);
         }
 
-        /** A member that lagged behind a login may know the token by now. */
+        /** A member that lagged behind a login may have applied the login by now. */
         private void identifyAgain() {
             if (call.charged().account().tenant().isAnonymous()) {
                 call.charged().moveTo(call.credentials().tenant(member.auth()));
@@ -266,14 +266,14 @@ public final class AuthInterceptor implements ServerInterceptor {
             if (isCancelled || call.isEnded()) {
                 return;
             }
-            // The login may have been applied during the check, and quotas go by the tenant.
+            // The login may have been applied during the check, and quotas depend on the tenant.
             identifyAgain();
             call.countRequest(request, rejection.isEmpty());
-            Optional<Status> ofCopy = rejection
+            Optional<Status> copyRejection = rejection
                     .filter(denied -> denied.error() == EtcdError.PERMISSION_DENIED)
                     .flatMap(denied -> CopyGuard.explain(member, call.rpc(), request));
-            if (ofCopy.isPresent()) {
-                call.end(ofCopy.get(), new Metadata());
+            if (copyRejection.isPresent()) {
+                call.end(copyRejection.get(), new Metadata());
             } else if (rejection.isEmpty()) {
                 service.onMessage(request);
             } else if (service instanceof RejectionListener stream) {

@@ -43,7 +43,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     private static final Status PERMISSIONS_CHANGED = Status.UNAVAILABLE.withDescription(
             "the user's permissions or password have changed; create the watches again");
 
-    /** What the objects of a list take for each of its bytes. */
+    /** The heap that the objects of a list response use per serialized byte. */
     private static final int RESPONSE_WEIGHT = 4;
 
     private final ChargedCall<Q, A> charged;
@@ -91,7 +91,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         this.usage = usage;
     }
 
-    /** Checks a request, and returns the refusal if it isn't allowed. */
+    /** Checks a request, and returns the rejection if it isn't allowed. */
     synchronized Optional<RequestRejectedException> authorize(Q request) {
         AuthState state = member.auth();
         Authorizer authorizer = new Authorizer(state, member.applied().leases(), credentials);
@@ -161,12 +161,12 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         try {
             recheck(member.auth());
             if (message instanceof LeaseTimeToLiveResponse lease) {
-                // The keys come from the leader, which may know more of them than this member has checked.
+                // The keys come from the leader, whose list may contain keys that this member has not checked.
                 member.authorizer(credentials)
                         .requireLeaseKeys(Access.READ, Lists.transform(lease.getKeysList(), Bytes::fromByteString));
             }
             if (isServing && message instanceof Message response && !tryHold(response)) {
-                throw overdrawn();
+                throw memoryShareExceeded();
             }
         } catch (RequestRejectedException rejection) {
             reject(rejection);
@@ -181,7 +181,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         super.sendMessage(message);
     }
 
-    /** A long response stays in the heap until the client reads it. Those of writes have their memory already. */
+    /** A long response stays in the heap until the client reads it. Write responses are already charged. */
     private boolean tryHold(Message response) {
         return response instanceof PutResponse
                 || response instanceof DeleteRangeResponse
@@ -200,11 +200,12 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         return charged;
     }
 
-    RequestRejectedException overdrawn() {
+    RequestRejectedException memoryShareExceeded() {
         return new RequestRejectedException(
                 EtcdError.TOO_MANY_REQUESTS,
                 "the open calls and watches of " + charged.account().tenant()
-                        + " fill its share of the member's memory; end some, or raise PHAROS_HEAP");
+                        + " have used up its share of the member's memory;"
+                        + " close some of them, or increase PHAROS_HEAP");
     }
 
     /** The service holds the request of a unary call until it responds, also if the client cancels the call. */

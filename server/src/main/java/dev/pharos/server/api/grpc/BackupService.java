@@ -21,9 +21,9 @@ import java.util.function.Supplier;
 public final class BackupService extends BackupsGrpc.BackupsImplBase {
     private static final Duration MAX_CLOCK_ERROR = Duration.ofMinutes(10);
 
-    /** Knows when the store had which revision. */
+    /** Maps revisions to the times at which the store reached them. */
     public interface Times {
-        /** Returns by which times it had the revisions after one, in order. The last is for the other one. */
+        /** Returns times for the revisions after {@code after}, in order. The last is for {@code through}. */
         List<RevisionTime> between(long after, long through, long nowMillis);
     }
 
@@ -71,7 +71,7 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
         return changes.build();
     }
 
-    /** The clocks of members differ a little, and the times of a backup must not go back because of that. */
+    /** The clocks of members differ a little, and the times of a backup must not decrease because of that. */
     private static long timeOfEnd(Changes.Builder changes) {
         long now = System.currentTimeMillis();
         long known = changes.getTimesList().stream()

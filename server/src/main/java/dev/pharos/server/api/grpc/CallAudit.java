@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects and writes the audit record of a gRPC request or of a write. Only the keys and the fields that are listed
- * here are recorded, so values, passwords and tokens can't get in. Thread-safe.
+ * here are recorded, so values, passwords and tokens never reach the log. Thread-safe.
  */
 final class CallAudit implements Rpc.Footprint {
     /** Written keys have no limit, so that a transaction can't hide them behind others. */
@@ -201,7 +201,7 @@ final class CallAudit implements Rpc.Footprint {
         }
     }
 
-    /** Records the end of a call, unless the record of its last write tells the same. */
+    /** Records the end of a call, unless the record of its last write has the same outcome. */
     synchronized void onEnd(Status status) {
         if (!isEnded && !origin.isRecorded(status.isOk())) {
             isEnded = true;

@@ -14,9 +14,9 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts one call for {@code pharos top}: a unary one when its outcome is known, a stream as it goes. A request counts
- * for the first key that it may write, or else reads. The {@link WriteRecorder} counts what it has written.
- * Thread-safe.
+ * Counts one call for {@code pharos top}: a unary call when its outcome is known, a stream continuously. A request is
+ * attributed to the first key that it may write, or else to the first key that it reads. The {@link WriteRecorder}
+ * counts the actual writes. Thread-safe.
  */
 final class CallUsage implements Rpc.Footprint {
     /** The responses of a stream are counted together until they have this size. */
@@ -42,7 +42,10 @@ final class CallUsage implements Rpc.Footprint {
         this.isUnary = isUnary;
     }
 
-    /** @param isAllowed whether the caller has the permission; strangers must not choose the names in the tables */
+    /**
+     * @param isAllowed whether the caller has the permission; unauthorized clients must not choose the names in the
+     *     tables
+     */
     synchronized void onRequest(Object message, boolean isAllowed) {
         sums.add(Measure.CALLS, 1);
         request = isAllowed ? message : null;
@@ -72,7 +75,7 @@ final class CallUsage implements Rpc.Footprint {
         }
     }
 
-    /** Counts what is left. Called on the event loop, because all writes wait for the threads that respond. */
+    /** Counts the remaining usage. Called on the event loop, because all writes wait for the threads that respond. */
     synchronized void count() {
         if (isCounted) {
             return;

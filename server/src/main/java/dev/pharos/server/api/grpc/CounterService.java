@@ -34,8 +34,8 @@ public final class CounterService extends CountersGrpc.CountersImplBase {
                 || Stream.of(request.getKey(), request.getReceiptKey(), request.getFenceKey(), request.getTurnPrefix())
                         .anyMatch(ByteString::isEmpty)) {
             call.onError(Status.INVALID_ARGUMENT
-                    .withDescription("an addition needs all of its keys, an addend other than 0 whose magnitude is at"
-                            + " most 2^61, and at most " + MAX_REQUEST_BYTES + " bytes")
+                    .withDescription("an add request must set all keys, have a non-zero addend between -2^61 and 2^61,"
+                            + " and not exceed " + MAX_REQUEST_BYTES + " bytes")
                     .asRuntimeException());
             return;
         }

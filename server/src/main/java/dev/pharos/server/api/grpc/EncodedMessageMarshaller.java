@@ -24,7 +24,7 @@ final class EncodedMessageMarshaller {
 
         @Override
         public EncodedMessage parse(InputStream stream) {
-            throw new UnsupportedOperationException("the server doesn't parse its own responses");
+            throw new UnsupportedOperationException("the server does not parse its own responses");
         }
     };
 

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the open streams and waits for a turn whose clients require a leader, and ends them when it is lost. Watch
- * streams are excluded: the watch hub ends them itself, and they send too many messages for one more wrapper.
+ * Tracks the open streams and waiting reads that require a leader, and ends them when the leader is lost.
+ * Watch streams are excluded: the watch hub ends them itself, and they send too many messages for one more wrapper.
  */
 public final class LeaderRequiredInterceptor implements ServerInterceptor {
 
@@ -22,12 +22,12 @@ public final class LeaderRequiredInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return lastsLong(call.getMethodDescriptor()) && ClientMetadataInterceptor.wantsLeader(headers)
+        return isLongLived(call.getMethodDescriptor()) && ClientMetadataInterceptor.wantsLeader(headers)
                 ? track(new TerminableCall<>(call), headers, next)
                 : next.startCall(call, headers);
     }
 
-    private static boolean lastsLong(MethodDescriptor<?, ?> method) {
+    private static boolean isLongLived(MethodDescriptor<?, ?> method) {
         Rpc rpc = Rpc.of(method);
         return method.getType().serverSendsOneMessage() ? rpc.isWaitingRead() : rpc != Rpc.WATCH;
     }

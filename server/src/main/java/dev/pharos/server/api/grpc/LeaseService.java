@@ -55,7 +55,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         return keepAlive;
     }
 
-    /** A stream has one renewal in progress at a time, so one with many leases can't wait for those of others. */
+    /** A stream has one renewal in progress at a time, so a busy stream can't wait to batch its renewals. */
     private final class StreamRenewals implements LongFunction<CompletionStage<LeaseKeepAliveResponse>> {
 
         private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

@@ -31,8 +31,8 @@ public final class QueueService extends QueuesGrpc.QueuesImplBase {
                 || Math.max(request.getToken().size(), request.getFirstNotDue().size()) > MAX_SUFFIX_BYTES
                 || request.getLease() == 0) {
             call.onError(Status.INVALID_ARGUMENT
-                    .withDescription("a claim needs a lease, a name of at most " + MAX_NAME_BYTES
-                            + " bytes, and other fields of at most " + MAX_SUFFIX_BYTES)
+                    .withDescription("a claim requires a lease, a queue name of at most " + MAX_NAME_BYTES
+                            + " bytes, and token and first_not_due fields of at most " + MAX_SUFFIX_BYTES + " bytes")
                     .asRuntimeException());
             return;
         }

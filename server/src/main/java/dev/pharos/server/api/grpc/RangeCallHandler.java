@@ -88,7 +88,9 @@ public final class RangeCallHandler {
                 () -> readOnWorker(query, view, header, reservation), workers.of(reservation.tenant()));
     }
 
-    /** A response that is built stays in the heap until the client reads it. Without room, it is read again later. */
+    /**
+     * A response that is built stays in the heap until the client reads it. Without memory, the range is read again.
+     */
     private static boolean tryHold(long bytes, MemoryReservation reservation) {
         if (bytes <= ResponseMemoryBudget.UNCOUNTED_BYTES) {
             return true;
@@ -254,9 +256,9 @@ public final class RangeCallHandler {
          */
         private void require(boolean condition) throws IOException {
             if (!condition) {
-                String difference = size.pairBytes() + " bytes were announced, but "
-                        + (remainingBytes < 0 ? "there are more" : remainingBytes + " of them are missing");
-                LOG.log(System.Logger.Level.ERROR, "the size of a range differs from the index: {0}", difference);
+                String difference = "expected " + size.pairBytes() + " bytes, but read "
+                        + (remainingBytes < 0 ? "more" : remainingBytes + " bytes fewer");
+                LOG.log(System.Logger.Level.ERROR, "the size of a range does not match the key index: {0}", difference);
                 throw new IOException(difference);
             }
         }

@@ -167,15 +167,15 @@ public final class SnapshotStreamer implements AutoCloseable {
                 while (!call.isReady() && !call.isCancelled()) {
                     long remainingNanos = deadline - System.nanoTime();
                     if (remainingNanos <= 0) {
-                        throw new IOException("the client does not read");
+                        throw new IOException("timed out waiting for the client to read the snapshot");
                     }
                     TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
                 }
             } catch (InterruptedException serverStopping) {
-                throw new InterruptedIOException("the server stops");
+                throw new InterruptedIOException("the server is stopping");
             }
             if (call.isCancelled()) {
-                throw new IOException("the client has gone");
+                throw new IOException("the client cancelled the call");
             }
         }
     }

@@ -16,19 +16,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Tells the watch streams that ask for it that they are current, see {@link CallHeaders#CONFIRMATIONS}. So a fleet
- * costs a few linearizable reads a second, where each of its caches would otherwise make its own. The streams take
- * turns, so that no event waits behind the notifications of all. Thread-safe.
+ * Confirms to the watch streams that set {@link CallHeaders#CONFIRMATIONS} that they are up to date. All caches then
+ * share a few linearizable reads per second instead of making their own. The streams are notified in groups, so that no
+ * event waits behind the notifications of all streams. Thread-safe.
  */
 public final class WatchConfirmations {
 
-    private static final int TURNS = 20;
+    private static final int GROUPS = 20;
 
     private final LinearizableReads reads;
 
-    private final List<Set<WatchStreamHandle>> turns = Stream.<Set<WatchStreamHandle>>generate(
+    private final List<Set<WatchStreamHandle>> groups = Stream.<Set<WatchStreamHandle>>generate(
                     ConcurrentHashMap::newKeySet)
-            .limit(TURNS)
+            .limit(GROUPS)
             .toList();
 
     private final AtomicInteger ticks = new AtomicInteger();
@@ -40,22 +40,22 @@ public final class WatchConfirmations {
     /** Runs until the timer is shut down. */
     public static WatchConfirmations start(LinearizableReads reads, ScheduledExecutorService timer) {
         WatchConfirmations confirmations = new WatchConfirmations(reads);
-        long nanos = CallHeaders.CONFIRMATION_INTERVAL.toNanos() / TURNS;
+        long nanos = CallHeaders.CONFIRMATION_INTERVAL.toNanos() / GROUPS;
         repeat(timer, confirmations::confirmNext, nanos, nanos, TimeUnit.NANOSECONDS);
         return confirmations;
     }
 
-    /** Returns what removes the stream again. */
+    /** Returns a callback that removes the stream again. */
     Runnable add(WatchStreamHandle stream) {
-        Set<WatchStreamHandle> turn = turns.get(ThreadLocalRandom.current().nextInt(TURNS));
-        turn.add(stream);
-        return () -> turn.remove(stream);
+        Set<WatchStreamHandle> group = groups.get(ThreadLocalRandom.current().nextInt(GROUPS));
+        group.add(stream);
+        return () -> group.remove(stream);
     }
 
     private void confirmNext() {
-        Set<WatchStreamHandle> turn = turns.get(Math.floorMod(ticks.getAndIncrement(), TURNS));
-        if (!turn.isEmpty()) {
-            detach(reads.confirm().thenRun(() -> turn.forEach(WatchStreamHandle::notifyProgress)));
+        Set<WatchStreamHandle> group = groups.get(Math.floorMod(ticks.getAndIncrement(), GROUPS));
+        if (!group.isEmpty()) {
+            detach(reads.confirm().thenRun(() -> group.forEach(WatchStreamHandle::notifyProgress)));
         }
     }
 }

@@ -67,7 +67,10 @@ public record WriteRecorder(MemberContext member, Optional<AuditLog> auditLog, T
                                 .isEmpty());
     }
 
-    /** All writes wait for the thread that completes one, so the event loop counts. The response wakes the loop. */
+    /**
+     * All writes wait for the thread that completes one, so counting runs on the event loop. The response wakes the
+     * loop.
+     */
     private static void runOn(@Nullable EventExecutor loop, Runnable counting) {
         if (loop instanceof SingleThreadEventExecutor lazy && !lazy.isShuttingDown()) {
             lazy.lazyExecute(counting);

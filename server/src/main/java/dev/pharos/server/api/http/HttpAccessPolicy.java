@@ -13,14 +13,15 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 
 /**
- * Keeps web pages from using a member through the browser of their visitor. A page of another site shows itself by its
- * {@code Origin}. One that has made its own name resolve to the member (DNS rebinding) shows itself by that name in
- * {@code Host}; with TLS it would need a certificate. In each set, {@code *} stands for all.
+ * Prevents web pages from calling a member through a visitor's browser. A cross-origin request is detected by its
+ * {@code Origin} header. DNS rebinding, where a site makes its name resolve to the member, is detected by that name in
+ * {@code Host}; with TLS, the site would need a certificate. In each set, {@code *} matches everything.
  *
- * @param hosts the only host names that requests without TLS may use; if empty, loopback listeners take own ones only
+ * @param hosts the only host names that requests without TLS may use; if empty, loopback listeners accept only the
+ *     member's own names
  * @param ownHosts names in lower case that no web site has, besides {@code localhost} and IP addresses
  * @param origins the other sites whose pages may call, as browsers write them
- * @param namesUser whether a client certificate names a user; the gateway refuses such clients, as in etcd
+ * @param namesUser whether a client certificate names a user; the gateway rejects such clients, as in etcd
  */
 public record HttpAccessPolicy(
         Set<String> hosts, Set<String> ownHosts, Set<String> origins, Predicate<SSLSession> namesUser) {
@@ -30,8 +31,8 @@ public record HttpAccessPolicy(
             The host "HOST" of this request is not allowed by this server.
 
             To fix this, do one of the following:
-            - call the member as NAMES;
-            - use TLS, which accepts every host;
+            - address the member as NAMES;
+            - use TLS, with which any host name is accepted;
             - list all names that clients use, without ports: --host-whitelist "LIST".
 
             This protects against DNS rebinding (CVE-2018-5702).
@@ -43,7 +44,7 @@ public record HttpAccessPolicy(
         origins = Set.copyOf(origins);
     }
 
-    /** Returns a handler for a port that only programs call, such as that for peers. No other site may. */
+    /** Returns a handler for a port that browsers never call, such as the peer port. It allows no other origin. */
     public static RequestHandler forPrograms(Set<String> ownHosts, RequestHandler next) {
         HttpAccessPolicy policy = new HttpAccessPolicy(Set.of(), ownHosts, Set.of(), session -> false);
         return exchange -> policy.rejectHost(exchange) || policy.rejectOrigin(exchange)
@@ -60,7 +61,7 @@ public record HttpAccessPolicy(
         return !isAllowed && rejectWithoutTls(exchange);
     }
 
-    /** The same for the console, which answers only under the member's own names, on every listener. */
+    /** Checks the host for the console, which is served only under the member's own names, on every listener. */
     boolean rejectForeignHost(HttpServerExchange exchange) {
         return !isOwn(exchange.head().host()) && rejectWithoutTls(exchange);
     }
@@ -73,7 +74,7 @@ public record HttpAccessPolicy(
         boolean hasList = !hosts.isEmpty() && !hosts.contains(ALL);
         String names = hasList
                 ? "one of the names in its --host-whitelist"
-                : "localhost, by its IP address, or by an advertised name";
+                : "localhost, by its IP address, or by an advertised host name";
         String text = FOREIGN_HOST.replace("NAMES", names).replace("LIST", "localhost,127.0.0.1," + host);
         exchange.respond(CompleteHttpResponse.error(421, text.replace("HOST", host)));
         return true;
@@ -98,8 +99,8 @@ public record HttpAccessPolicy(
         if (!isAllowed) {
             exchange.respond(CompleteHttpResponse.error(
                     403,
-                    "Web pages of " + origin.orElse("other sites") + " may not call this server. To let a site use the"
-                            + " client port, start the member with --cors and the site's origin."));
+                    "Cross-origin requests from " + origin.orElse("other sites") + " are not allowed. To allow an"
+                            + " origin on the client port, start the member with --cors ORIGIN."));
         }
         return !isAllowed;
     }

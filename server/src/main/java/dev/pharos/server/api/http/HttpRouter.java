@@ -124,7 +124,7 @@ public final class HttpRouter implements RequestHandler {
         if (access.rejectHost(exchange)) {
             return ExchangeListener.IGNORING;
         }
-        // The console keeps all other origins out by itself, also behind a proxy, and whatever --cors says.
+        // The console itself rejects all other origins, even behind a proxy and regardless of --cors.
         if (console.isPresent() && isForConsole(exchange.head())) {
             return !exchange.head().path().equals(PROMETHEUS) && access.rejectForeignHost(exchange)
                     ? ExchangeListener.IGNORING
@@ -140,7 +140,7 @@ public final class HttpRouter implements RequestHandler {
         return route(exchange);
     }
 
-    /** Browsers that ask for the root are led to the console. Programs get etcd's 404. */
+    /** Browsers that request the root are redirected to the console. Other clients get etcd's 404. */
     private static boolean isForConsole(RequestHead head) {
         String path = head.path();
         return (path.equals("/") && head.header("Accept").orElse("").contains("text/html"))
@@ -188,7 +188,7 @@ public final class HttpRouter implements RequestHandler {
         try (ByteBufOutputStream out = new ByteBufOutputStream(body)) {
             content.write(out);
         } catch (IOException | RuntimeException broken) {
-            LOG.log(System.Logger.Level.ERROR, "cannot write a page", broken);
+            LOG.log(System.Logger.Level.ERROR, "cannot render a monitoring page", broken);
             return CompleteHttpResponse.error(500, "500 Internal Server Error");
         }
         return CompleteHttpResponse.of(200, contentType, body);
@@ -196,7 +196,7 @@ public final class HttpRouter implements RequestHandler {
 
     /**
      * Writes {@code /debug/vars} in the format of Go's {@code expvar} package. The command line contains only the
-     * program, because arguments may contain secrets.
+     * executable, because arguments may contain secrets.
      */
     private static void writeDebugVars(OutputStream out) throws IOException {
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();

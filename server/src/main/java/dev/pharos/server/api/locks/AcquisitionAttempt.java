@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * responses, so the fields need no lock.
  */
 final class AcquisitionAttempt {
-    /** TTL of the lease that is created for a caller that brings none. */
+    /** TTL of the lease that is created for a caller that provides none. */
     static final long TTL_SECONDS = 60;
 
     private final LocalKvClient store;
@@ -44,7 +44,7 @@ final class AcquisitionAttempt {
 
     private boolean done;
 
-    /** The caller is charged for its value until the outcome is there, so that waits for this. */
+    /** The caller is charged for its value until the outcome completes, so the outcome waits for this stage. */
     private CompletionStage<?> enqueuing = CompletableFuture.completedFuture(null);
 
     private @Nullable QueuedKey queuedKey;
@@ -56,7 +56,7 @@ final class AcquisitionAttempt {
         REPLACE
     }
 
-    /** What to enqueue. With lease 0, a lease is created that nobody renews. */
+    /** What to enqueue. With lease 0, a lease is created that is never renewed. */
     record QueueEntry(LockQueueKeys keys, long lease, ByteString value, ExistingValue existingValue) {}
 
     /**

@@ -8,7 +8,7 @@ import java.util.function.Function;
 
 /** The result of an operation that may wait for a long time, and can be canceled. Thread-safe. */
 record CancellableResult<T>(CompletionStage<T> outcome, Runnable cancellation) {
-    /** Returns the result of a short operation, which goes on when it is canceled. */
+    /** Returns the result of a short operation, which continues even if it is canceled. */
     static <T> CancellableResult<T> of(CompletionStage<T> outcome) {
         return new CancellableResult<>(outcome, () -> {});
     }

@@ -34,7 +34,7 @@ public interface LocalKvClient {
     CompletionStage<LeaseGrantResponse> grantLease(long ttlSeconds);
 
     /**
-     * Waits until a key is the oldest of its queue, and fails if the key is deleted. Cancel the future to give up.
+     * Waits until a key is the oldest of its queue, and fails if the key is deleted. Cancel the future to stop waiting.
      *
      * @return the header of the read that showed the key as the oldest
      */

@@ -36,11 +36,11 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
     @Override
     public void awaitTurn(TurnRequest request, StreamObserver<TurnResponse> call) {
         if (request.getCreateRevision() < FIRST_REVISION) {
-            reject(call, "no key has the create revision " + request.getCreateRevision());
+            reject(call, "invalid create revision " + request.getCreateRevision());
             return;
         }
         if (request.getPartsCount() > MAX_PARTS) {
-            reject(call, "a queue has at most " + MAX_PARTS + " parts");
+            reject(call, "a lock queue can have at most " + MAX_PARTS + " parts");
             return;
         }
         QueueMembership queue = new QueueMembership(
@@ -60,7 +60,7 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
                 || request.getKeysCount() == 0
                 || request.getKeysCount() > MAX_KEYS
                 || request.getKeysList().contains(ByteString.EMPTY)) {
-            reject(call, "a release needs one or two keys, and their create revision");
+            reject(call, "a release requires one or two non-empty keys and their create revision");
             return;
         }
         CancellableResult.of(clientFactory.get().release(request)).respondTo(call, TurnService::toStatus);
@@ -70,12 +70,12 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
         call.onError(Status.INVALID_ARGUMENT.withDescription(reason).asRuntimeException());
     }
 
-    /** etcd's lock service reports most errors as {@code UNKNOWN}, which clients take for a member in trouble. */
+    /** etcd's lock service reports most errors as {@code UNKNOWN}, which clients treat as a member failure. */
     private static StatusRuntimeException toStatus(Throwable failure) {
         StatusRuntimeException mapped = CoordinationErrorMapper.toGrpcException(failure);
         return EtcdError.withMessage(mapped.getStatus().getDescription())
                 .map(error -> error == EtcdError.LOCK_SESSION_EXPIRED
-                        ? Status.NOT_FOUND.withDescription("the key has left the queue")
+                        ? Status.NOT_FOUND.withDescription("the key is no longer in the lock queue")
                         : error.toStatus())
                 .map(Status::asRuntimeException)
                 .orElse(mapped);

@@ -59,7 +59,7 @@ public final class V2Api implements RequestHandler, AutoCloseable {
         void handle(V2Call call, byte[] body);
     }
 
-    /** The handler of a path and of all below it. */
+    /** The handler of a path and of all paths below it. */
     record Route(String path, List<String> methods, int maxBodyBytes, Handler handler) {
 
         boolean matches(String requested) {
@@ -114,7 +114,7 @@ public final class V2Api implements RequestHandler, AutoCloseable {
         return keys.watchCount();
     }
 
-    /** Ends the watches, so that their clients go to another member. */
+    /** Ends the watches, so that their clients reconnect to another member. */
     public void endWatches() {
         keys.endWatches();
     }

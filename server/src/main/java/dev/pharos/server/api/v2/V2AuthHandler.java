@@ -139,12 +139,12 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
     }
 
     private CompleteHttpResponse putUser(Principal principal, String name, V2JsonFields request) {
-        if (!request.text("user").equals(name)) {
+        if (!request.string("user").equals(name)) {
             throw new V2HttpException(400, "User JSON name does not match the name in the URL");
         }
-        boolean changesRoles =
-                !request.texts("grant").isEmpty() || !request.texts("revoke").isEmpty();
-        boolean hasRoles = !request.texts("roles").isEmpty();
+        boolean changesRoles = !request.strings("grant").isEmpty()
+                || !request.strings("revoke").isEmpty();
+        boolean hasRoles = !request.strings("roles").isEmpty();
         if (changesRoles && hasRoles) {
             throw new V2HttpException(400, "User JSON contains both roles and grant/revoke");
         }
@@ -153,9 +153,9 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
             Optional<User> changed = store.updateUser(principal, name, old -> changed(old, request));
             return json(200, changed.orElseThrow(() -> missing("User", name)).toJson());
         }
-        rejectIf(request.text("password").isEmpty(), 400, "Cannot create user " + name + " with an empty password");
+        rejectIf(request.string("password").isEmpty(), 400, "Cannot create user " + name + " with an empty password");
         rejectIf(exists, 409, "User " + name + " already exists.");
-        User user = new User(name, hash(request.text("password")), request.textsOrNull("roles")).withImpliedRoles();
+        User user = new User(name, hash(request.string("password")), request.stringsOrNull("roles")).withImpliedRoles();
         store.create(principal, user);
         // etcd answers with 200 if the new user has roles.
         return json(hasRoles ? 200 : 201, user.toJson());
@@ -163,13 +163,13 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
 
     private User changed(User old, V2JsonFields request) {
         Set<String> roles = new TreeSet<>(old.allRoles());
-        for (String role : request.texts("grant")) {
+        for (String role : request.strings("grant")) {
             rejectIf(!roles.add(role), 409, "Granting duplicate role " + role + " for user " + old.name());
         }
-        for (String role : request.texts("revoke")) {
+        for (String role : request.strings("revoke")) {
             rejectIf(!roles.remove(role), 409, "Revoking ungranted role " + role + " for user " + old.name());
         }
-        String password = request.text("password");
+        String password = request.string("password");
         User user = new User(old.name(), password.isEmpty() ? old.passwordHash() : hash(password), List.copyOf(roles));
         rejectIf(user.equals(old), 400, "User not updated. Use grant/revoke/password to update the user.");
         return user;
@@ -201,7 +201,7 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
     }
 
     private CompleteHttpResponse putRole(Principal principal, String name, V2JsonFields request) {
-        if (!request.text("role").equals(name)) {
+        if (!request.string("role").equals(name)) {
             throw new V2HttpException(400, "Role JSON name does not match the name in the URL");
         }
         Role given = new Role(name, Permissions.of(request.object("permissions")));

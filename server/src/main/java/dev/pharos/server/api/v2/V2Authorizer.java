@@ -48,7 +48,7 @@ final class V2Authorizer {
         }
     }
 
-    /** Whose users decide about a request. */
+    /** The set of users against which a request is authorized. */
     private enum Realm {
         NONE,
         V2,
@@ -75,7 +75,7 @@ final class V2Authorizer {
 
     /**
      * Checks the credentials of a request. If they are wrong, the login has no permissions. A write isn't checked again
-     * when it is applied, so it waits until this member knows of all revocations before it.
+     * when it is applied, so it waits until this member has applied all earlier revocations.
      */
     CompletableFuture<Login> identify(HttpServerExchange exchange, boolean changesMembers) {
         CompletableFuture<Login> login = logIn(exchange, changesMembers);
@@ -180,7 +180,9 @@ final class V2Authorizer {
             return hasUsedGrant || realm == Realm.NONE;
         }
 
-        /** For what any user may read. It is public unless the authentication of v3 is enabled, as in etcd. */
+        /**
+         * For data that any user may read. The data is public unless the authentication of v3 is enabled, as in etcd.
+         */
         void requireUser() {
             if (member.auth().isEnabled()) {
                 check(roles -> {}, Authorizer::requireUser);
@@ -211,8 +213,8 @@ final class V2Authorizer {
             } else if (isValid) {
                 checkV3(v3);
             } else {
-                throw new DeniedException("authentication is enabled; send the name and the password of a user from"
-                        + " \"etcdctl user list\", as with curl -u NAME:PASSWORD");
+                throw new DeniedException("authentication is enabled; send the name and password of a v3 user (see"
+                        + " \"etcdctl user list\"), for example with curl -u NAME:PASSWORD");
             }
         }
 
@@ -242,7 +244,7 @@ final class V2Authorizer {
         if (!isAllowed) {
             throw new DeniedException(
                     member.auth().isEnabled()
-                            ? "the v2 API has users of its own enabled, so those of v3 don't apply"
+                            ? "v2 authentication is enabled, so v3 users and roles do not apply to the v2 API"
                             : "");
         }
     }

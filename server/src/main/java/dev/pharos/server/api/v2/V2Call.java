@@ -51,7 +51,7 @@ final class V2Call extends BodyAggregator {
     private static final String INSUFFICIENT_CREDENTIALS = "Insufficient credentials";
     private static final System.Logger LOG = System.getLogger(V2Call.class.getName());
 
-    /** How long a client may take to read one piece of a response. */
+    /** How long a client may take to read one chunk of a response. */
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(60);
 
     /** @param unsent disconnects the clients with the most unread data when all together have too much */
@@ -116,7 +116,8 @@ final class V2Call extends BodyAggregator {
     @Override
     protected void onTooLarge(long atLeastBytes) {
         fail(new RequestRejectedException(
-                EtcdError.REQUEST_TOO_LARGE, "the body may have " + route.maxBodyBytes() + " bytes at most"));
+                EtcdError.REQUEST_TOO_LARGE,
+                "the request body exceeds the limit of " + route.maxBodyBytes() + " bytes"));
     }
 
     @Override
@@ -150,7 +151,7 @@ final class V2Call extends BodyAggregator {
 
     Login login() {
         if (login == null) {
-            throw new IllegalStateException("the client isn't identified yet");
+            throw new IllegalStateException("the client has not been identified yet");
         }
         return login;
     }
@@ -179,7 +180,7 @@ final class V2Call extends BodyAggregator {
         }
     }
 
-    /** Continues on the event loop when a result is there, or responds with its error. */
+    /** Continues on the event loop when the result is available, or responds with its error. */
     <T> void await(CompletionStage<T> result, Consumer<T> next) {
         result.whenCompleteAsync(
                 (value, failure) -> {
@@ -192,7 +193,7 @@ final class V2Call extends BodyAggregator {
                 exchange.executor());
     }
 
-    /** Sets the key for the audit log. The URL may spell it in a way that hides it. */
+    /** Sets the key for the audit log. The URL may obscure the key through encoding. */
     void setKey(ByteString cleaned, Scope scope) {
         key = cleaned.isEmpty() ? ByteString.copyFromUtf8("/") : cleaned;
         isRecursive = scope != Scope.CHILDREN;
@@ -227,10 +228,10 @@ final class V2Call extends BodyAggregator {
         exchange.startResponse(200, Map.of("Content-Type", CompleteHttpResponse.JSON));
     }
 
-    /** Writes a piece of a started response. Write the next one only after {@code onSent}, which runs in any case. */
-    void write(ByteString piece, Runnable onSent) {
-        Runnable release = holdUntilSent(piece.size());
-        exchange.write(Unpooled.wrappedBuffer(piece.asReadOnlyByteBuffer()), () -> {
+    /** Writes a chunk of a started response. Write the next one only after {@code onSent}, which runs in any case. */
+    void write(ByteString chunk, Runnable onSent) {
+        Runnable release = holdUntilSent(chunk.size());
+        exchange.write(Unpooled.wrappedBuffer(chunk.asReadOnlyByteBuffer()), () -> {
             release.run();
             exchange.executor().execute(onSent);
         });
@@ -269,7 +270,7 @@ final class V2Call extends BodyAggregator {
         } else if (failure instanceof RejectedExecutionException) {
             fail(Code.RAFT_INTERNAL, EtcdError.TOO_MANY_REQUESTS.message(), "");
         } else {
-            LOG.log(System.Logger.Level.ERROR, "a request of the v2 API failed", failure);
+            LOG.log(System.Logger.Level.ERROR, "a v2 API request failed with an unexpected error", failure);
             fail(Code.RAFT_INTERNAL, "Internal Server Error", "");
         }
         exchange.resumeBody();
@@ -302,7 +303,7 @@ final class V2Call extends BodyAggregator {
         respond(status, json.toString());
     }
 
-    /** The parameters are left out, because they contain values. Writes have their records from the gate. */
+    /** The parameters are left out, because they contain values. The write gate audits writes. */
     private void audit(int status) {
         if (origin != null && origin.hasWritten()) {
             return;

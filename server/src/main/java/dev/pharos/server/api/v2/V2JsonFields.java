@@ -50,26 +50,26 @@ record V2JsonFields(JsonObject json) {
                 .findFirst();
     }
 
-    String text(String name) {
-        return field(name).map(V2JsonFields::text).orElse("");
+    String string(String name) {
+        return field(name).map(V2JsonFields::string).orElse("");
     }
 
-    private static String text(JsonElement value) {
+    private static String string(JsonElement value) {
         if (!as(JsonPrimitive.class, value).isString()) {
             throw invalid();
         }
         return value.getAsString();
     }
 
-    List<String> texts(String name) {
-        return Objects.requireNonNullElse(textsOrNull(name), List.of());
+    List<String> strings(String name) {
+        return Objects.requireNonNullElse(stringsOrNull(name), List.of());
     }
 
     @Nullable
-    List<String> textsOrNull(String name) {
+    List<String> stringsOrNull(String name) {
         return field(name)
                 .map(list -> as(JsonArray.class, list).asList().stream()
-                        .map(V2JsonFields::text)
+                        .map(V2JsonFields::string)
                         .toList())
                 .orElse(null);
     }
@@ -80,7 +80,7 @@ record V2JsonFields(JsonObject json) {
     }
 
     /** Go writes null for a list that was never set. */
-    static JsonElement array(@Nullable List<String> texts) {
-        return texts == null ? JsonNull.INSTANCE : JsonBuilder.toJson(texts);
+    static JsonElement array(@Nullable List<String> strings) {
+        return strings == null ? JsonNull.INSTANCE : JsonBuilder.toJson(strings);
     }
 }

@@ -38,7 +38,7 @@ record V2KeyRequest(V2Path path, Request fields, boolean hasTrailingSlash, boole
     private static final String FORM_TYPE = "application/x-www-form-urlencoded";
 
     /**
-     * Parses a request. It reports the same one of several errors as etcd.
+     * Parses a request. If there are several errors, it reports the same error as etcd.
      *
      * @param target the path and the query as they were sent, one character for each byte
      * @throws V2Exception if the request is invalid
@@ -57,8 +57,9 @@ record V2KeyRequest(V2Path path, Request fields, boolean hasTrailingSlash, boole
         if (length > MAX_KEY_BYTES || length * (path.depth() - 1) > MAX_PATH_BYTES) {
             throw new V2Exception(
                     Code.INVALID_FIELD,
-                    "the key is too long: it may have " + MAX_KEY_BYTES
-                            + " bytes, and its bytes times its components may be " + MAX_PATH_BYTES);
+                    "the key is too long: its length must not exceed " + MAX_KEY_BYTES
+                            + " bytes, and its length times its number of path components must not exceed "
+                            + MAX_PATH_BYTES);
         }
         Request.Builder fields = Request.newBuilder().setMethod(head.method()).setPathBytes(path.toBytes());
         readOptions(form, fields);
@@ -109,7 +110,7 @@ record V2KeyRequest(V2Path path, Request fields, boolean hasTrailingSlash, boole
         }
     }
 
-    /** A TTL beyond the year 2262 ends there, because the log has no later time. */
+    /** Caps the expiration at the year 2262, because the log cannot represent a later time. */
     private static long expiration(long unsignedSeconds) {
         long now = V2Store.now();
         long longest = (Long.MAX_VALUE - now) / NANOS_PER_SECOND;
@@ -141,7 +142,7 @@ record V2KeyRequest(V2Path path, Request fields, boolean hasTrailingSlash, boole
                 if (++count > MAX_PARAMETERS) {
                     throw new V2Exception(
                             Code.INVALID_FORM,
-                            "more than " + MAX_PARAMETERS + " parameters; write & in a value as %26");
+                            "more than " + MAX_PARAMETERS + " parameters; encode & in a value as %26");
                 }
                 values.putIfAbsent(
                         decode(text, start, equals, ' ').toStringUtf8(),

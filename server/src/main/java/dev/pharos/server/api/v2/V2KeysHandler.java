@@ -65,7 +65,7 @@ final class V2KeysHandler implements V2Api.Handler {
 
     @Override
     public void handle(V2Call call, byte[] body) {
-        // A client may send a watch and a write at once. The sooner this is read, the surer the watch sees the write.
+        // A client may send a watch and a write at once. Read the index early, so that the watch sees the write.
         long index = operations.store().history().index();
         V2KeyRequest request = V2KeyRequest.parse(call.head(), call.exchange().target(), body);
         call.setKey(request.path().toKey(), request.scope());
@@ -86,7 +86,7 @@ final class V2KeysHandler implements V2Api.Handler {
         if (!account.tryCharge(2L * bodyBytes + call.exchange().headBytes())) {
             throw new RequestRejectedException(
                     EtcdError.TOO_MANY_REQUESTS,
-                    "the open writes of " + call.tenant() + " fill its share of the memory");
+                    "the pending writes of " + call.tenant() + " have used up its share of the member's memory");
         }
         boolean omitsNodes = request.omitsNodes();
         CompletableFuture<Supplier<EncodedEvent>> response = CompletableFuture.completedFuture(
@@ -114,8 +114,8 @@ final class V2KeysHandler implements V2Api.Handler {
     }
 
     /**
-     * Encodes an event; any thread. A short request can have a long result, so large events wait for their turn only as
-     * far as there is memory for them.
+     * Encodes an event; any thread. A short request can have a long result, so large events are queued only if there is
+     * memory for them.
      */
     private CompletableFuture<EncodedEvent> encode(V2Event event, V2Call call, Tenant payer) {
         int bytes = event.sizeBytes();
@@ -181,7 +181,7 @@ final class V2KeysHandler implements V2Api.Handler {
 
     /**
      * Sends a large value, or a directory page by page, as fast as the client reads. The loop and a reader thread own
-     * it in turns.
+     * this object alternately.
      */
     private final class ListingResponse {
         private final V2Call call;
@@ -252,7 +252,7 @@ final class V2KeysHandler implements V2Api.Handler {
 
     /**
      * Sends the first event of a watch, or all of them as a stream. If events are lost or the client's permission ends,
-     * so does the response; the client learns why when it asks again. Owned by the event loop.
+     * so does the response; the client gets the error when it retries. Owned by the event loop.
      */
     private final class WatchResponse {
         private final V2Call call;

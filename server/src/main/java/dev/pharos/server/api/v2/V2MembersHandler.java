@@ -121,7 +121,7 @@ record V2MembersHandler(MemberContext member, ClusterOperations cluster) impleme
         if (!type.equals(CompleteHttpResponse.JSON)) {
             throw new V2HttpException(415, "Bad Content-Type " + type + ", accept application/json");
         }
-        return V2JsonFields.parse(body).texts("peerURLs").stream()
+        return V2JsonFields.parse(body).strings("peerURLs").stream()
                 .map(String::strip)
                 .sorted()
                 .toList();

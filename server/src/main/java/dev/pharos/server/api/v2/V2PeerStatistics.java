@@ -25,7 +25,7 @@ public final class V2PeerStatistics {
     private final Map<Long, Follower> followers = new ConcurrentHashMap<>();
     private volatile Supplier<Instant> leaderSince = () -> start;
 
-    /** Sets what tells when the current leader became known. */
+    /** Sets the source of the time at which the current leader became known. */
     public void setLeaderSince(Supplier<Instant> source) {
         leaderSince = source;
     }
@@ -75,7 +75,7 @@ public final class V2PeerStatistics {
         };
     }
 
-    /** Only appends add an entry, because anybody can claim an id in a message. */
+    /** Only appends add an entry, because any sender can put an arbitrary ID in a message. */
     private Follower follower(long id) {
         Follower known = followers.get(id);
         return known == null ? new Follower() : known;

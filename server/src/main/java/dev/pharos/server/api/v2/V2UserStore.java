@@ -71,7 +71,7 @@ final class V2UserStore {
 
         static Permissions of(V2JsonFields json) {
             V2JsonFields keys = json.object("kv");
-            return new Permissions(keys.textsOrNull("read"), keys.textsOrNull("write"));
+            return new Permissions(keys.stringsOrNull("read"), keys.stringsOrNull("write"));
         }
 
         List<String> patterns(Access access) {
@@ -126,7 +126,7 @@ final class V2UserStore {
 
     private static User user(V2Node node) {
         V2JsonFields json = V2JsonFields.parse(node.value().toByteArray());
-        return new User(node.path().name(), json.text("password"), json.textsOrNull("roles")).withImpliedRoles();
+        return new User(node.path().name(), json.string("password"), json.stringsOrNull("roles")).withImpliedRoles();
     }
 
     private static Role role(V2Node node) {
@@ -165,7 +165,7 @@ final class V2UserStore {
     }
 
     private static V2HttpException tooManyToList() {
-        return new V2HttpException(500, "auth: there are too many users or roles for one list; read them by name");
+        return new V2HttpException(500, "auth: too many users or roles to list; request them individually by name");
     }
 
     void create(Principal principal, User user) {
@@ -218,14 +218,13 @@ final class V2UserStore {
     /** Writes a value unless another request has changed it since it was read. */
     private void put(Principal principal, V2Path path, String value, Optional<V2Node> old) {
         if (value.length() > MAX_VALUE_BYTES) {
-            throw new V2HttpException(400, "auth: a user or a role may have " + MAX_VALUE_BYTES + " bytes at most");
+            throw new V2HttpException(400, "auth: a user or role must not exceed " + MAX_VALUE_BYTES + " bytes");
         }
         createDirectories(principal);
         Request.Builder request = request("PUT", path).setVal(value).setPrevExist(old.isPresent());
         old.ifPresent(node -> request.setPrevIndex(node.modifiedIndex()));
         if (!write(principal, request)) {
-            throw new V2HttpException(
-                    409, "auth: another request has changed " + path.name() + " meanwhile; try again");
+            throw new V2HttpException(409, "auth: " + path.name() + " was modified concurrently; retry the request");
         }
     }
 

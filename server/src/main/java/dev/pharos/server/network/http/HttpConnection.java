@@ -59,7 +59,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     private static final int MAX_HEADER_BYTES = 32 * 1024;
     private static final int MAX_HEADERS = 100;
     private static final String TOO_MANY_HEADERS = "431 Request Header Fields Too Large";
-    private static final int MAX_PIECE_BYTES = 64 * 1024;
+    private static final int MAX_CHUNK_BYTES = 64 * 1024;
 
     /** Time limit for the request head, from its first byte. */
     private static final int HEAD_SECONDS = 30;
@@ -85,7 +85,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
      * After the client has closed its side, time for the responses to pipelined requests. A streaming response may
      * never end, and the unread requests hide whether the client is still connected.
      */
-    private static final int LAST_ANSWERS_MILLIS = 5_000;
+    private static final int LAST_RESPONSES_MILLIS = 5_000;
 
     private final RequestHandler handler;
     private final ReceiveBudget budget;
@@ -109,7 +109,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         HttpDecoderConfig limits = new HttpDecoderConfig()
                 .setMaxInitialLineLength(MAX_LINE_BYTES)
                 .setMaxHeaderSize(MAX_HEADER_BYTES)
-                .setMaxChunkSize(MAX_PIECE_BYTES);
+                .setMaxChunkSize(MAX_CHUNK_BYTES);
         this.decoder = new PausableRequestDecoder(limits, this::onRead);
     }
 
@@ -403,7 +403,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
             exchange.reportDisconnect();
             detach(ctx.close());
         } else if (decoder.undecodedBytes() > 0) {
-            detach(ctx.executor().schedule(() -> detach(ctx.close()), LAST_ANSWERS_MILLIS, TimeUnit.MILLISECONDS));
+            detach(ctx.executor().schedule(() -> detach(ctx.close()), LAST_RESPONSES_MILLIS, TimeUnit.MILLISECONDS));
         }
     }
 

@@ -154,13 +154,13 @@ public final class HttpServerExchange {
      */
     public void respond(CompleteHttpResponse httpResponse, Runnable onSent) {
         if (ctx.executor().inEventLoop()) {
-            answerOnLoop(httpResponse, onSent);
+            respondOnLoop(httpResponse, onSent);
         } else {
-            ctx.executor().execute(() -> answerOnLoop(httpResponse, onSent));
+            ctx.executor().execute(() -> respondOnLoop(httpResponse, onSent));
         }
     }
 
-    private void answerOnLoop(CompleteHttpResponse httpResponse, Runnable onSent) {
+    private void respondOnLoop(CompleteHttpResponse httpResponse, Runnable onSent) {
         if (started || ended || !ctx.channel().isActive()) {
             httpResponse.body().release();
             onSent.run();
@@ -220,11 +220,11 @@ public final class HttpServerExchange {
      * Writes a part of the response and takes ownership of the buffer. If {@link #isWritable} returns false, wait for
      * {@link ExchangeListener#onWritable}.
      */
-    public void write(ByteBuf piece) {
+    public void write(ByteBuf chunk) {
         if (ended || head.method().equals("HEAD")) {
-            piece.release();
+            chunk.release();
         } else {
-            detach(ctx.writeAndFlush(new DefaultHttpContent(piece)));
+            detach(ctx.writeAndFlush(new DefaultHttpContent(chunk)));
         }
     }
 
@@ -233,12 +233,12 @@ public final class HttpServerExchange {
      *
      * @param onSent runs when the part is sent or dropped
      */
-    public void write(ByteBuf piece, Runnable onSent) {
+    public void write(ByteBuf chunk, Runnable onSent) {
         if (ended) {
-            piece.release();
+            chunk.release();
             onSent.run();
         } else {
-            ctx.writeAndFlush(new DefaultHttpContent(piece)).addListener(written -> onSent.run());
+            ctx.writeAndFlush(new DefaultHttpContent(chunk)).addListener(written -> onSent.run());
         }
     }
 
@@ -284,7 +284,7 @@ public final class HttpServerExchange {
 
     /**
      * Sets how many bytes of the incomplete body the listener buffers now. If all connections together buffer too much,
-     * the largest are refused, and their listeners are told that the client is gone.
+     * the largest are rejected, and their listeners are told that the client is gone.
      */
     public void setBufferedBytes(long bytes) {
         bufferedBytes = bytes;
@@ -398,7 +398,7 @@ public final class HttpServerExchange {
          * @param request the upgrade request, without a body; must not be released
          * @param budget memory for incomplete messages of the new protocol
          */
-        void takeOver(ChannelHandlerContext place, FullHttpRequest request, ReceiveBudget budget);
+        void takeOver(ChannelHandlerContext ctx, FullHttpRequest request, ReceiveBudget budget);
     }
 
     /**
@@ -406,11 +406,11 @@ public final class HttpServerExchange {
      * character of them, which took a tenth of the time of a short request. Owned by the event loop of the connection.
      */
     private static final class ResponseHeaders {
-        private static final int USUAL_HEADERS = 12;
+        private static final int INITIAL_CAPACITY = 12;
         private static final String OK_LINE = statusLine(HttpResponseStatus.OK);
 
         /** Each name is followed by its value. */
-        private String[] fields = new String[2 * USUAL_HEADERS];
+        private String[] fields = new String[2 * INITIAL_CAPACITY];
 
         private int size;
 
@@ -422,7 +422,7 @@ public final class HttpServerExchange {
          */
         void set(String name, String value) {
             if (!isOneLine(value)) {
-                throw new IllegalArgumentException("a header of an HTTP response must not contain a line break");
+                throw new IllegalArgumentException("an HTTP response header must not contain a line break");
             }
             for (int i = 0; i < size; i += 2) {
                 if (fields[i].equalsIgnoreCase(name)) {
@@ -474,7 +474,7 @@ public final class HttpServerExchange {
             return "HTTP/1.1 " + status.code() + " " + status.reasonPhrase();
         }
 
-        /** Writes a text and the two characters that end it. Returns the position after them. */
+        /** Writes a string and the two characters that end it. Returns the position after them. */
         // The method is deprecated because it ignores charsets, which makes it a plain copy for ISO 8859-1.
         @SuppressWarnings("deprecation")
         private static int put(byte[] head, int at, String text, char first, char second) {

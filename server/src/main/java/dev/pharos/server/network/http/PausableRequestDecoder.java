@@ -81,7 +81,7 @@ final class PausableRequestDecoder extends HttpRequestDecoder {
         limitChunkOverhead(consumed, out);
     }
 
-    /** Refuses bodies that consist mainly of chunk extensions: each byte of content would cost thousands of others. */
+    /** Rejects bodies that consist mainly of chunk extensions: each byte of content would cost thousands of others. */
     private void limitChunkOverhead(int consumed, List<Object> out) {
         if (isInBody) {
             chunkOverhead += consumed;

@@ -10,8 +10,9 @@ import io.netty.util.AttributeKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records since when a connection has been waiting for its client, so that a full listener can close the one that has
- * been silent for the longest time, and whose it is. Written by the event loop of the connection, read by any thread.
+ * Records the tenant of a connection and how long it has been waiting for its client, so that a full listener can close
+ * the connection that has been idle for the longest time. Written by the event loop of the connection, read by any
+ * thread.
  */
 public final class ConnectionActivity {
     private static final AttributeKey<ConnectionActivity> KEY = AttributeKey.valueOf(ConnectionActivity.class, "own");
@@ -54,7 +55,7 @@ public final class ConnectionActivity {
         return isServing ? -1 : nowNanos - lastNanos;
     }
 
-    /** The tenant of the last call that named one; until then a stranger at the client's address. */
+    /** The tenant of the last call that named one; until then, an unidentified client at the client's address. */
     Tenant tenant() {
         return tenant;
     }

@@ -30,7 +30,7 @@ public final class ReceiveAccount {
     }
 
     /**
-     * Sets the number of bytes that the connection buffers now. If that is too much, the connection is refused before
+     * Sets the number of bytes that the connection buffers now. If that is too much, the connection is rejected before
      * or soon after this method returns, so call it last.
      */
     public void setHeldBytes(long bytes) {

@@ -62,7 +62,7 @@ public final class MemberTls implements AutoCloseable {
     private TlsContext open(String side, TlsFiles files, List<ServerUrl> listened, List<ServerUrl> advertised) {
         for (ServerUrl url : listened) {
             if (files.isPresent() && !url.isSecure()) {
-                log.warn("a certificate is configured, but this URL serves without TLS; change it to https://")
+                log.warn("a certificate is configured, but this URL does not use TLS; change its scheme to https://")
                         .with(side + "-url", url.toString())
                         .write();
             }
@@ -80,9 +80,9 @@ public final class MemberTls implements AutoCloseable {
 
     /** Uses the certificate of an earlier start, unless it expires soon. The files are where etcd has them. */
     private TlsFiles generate(String side, TlsFiles files, Stream<ServerUrl> urls) {
-        Path folder = options.member().dataDir().resolve("fixtures").resolve(side);
-        Path certificate = folder.resolve("cert.pem");
-        Path key = folder.resolve("key.pem");
+        Path directory = options.member().dataDir().resolve("fixtures").resolve(side);
+        Path certificate = directory.resolve("cert.pem");
+        Path key = directory.resolve("key.pem");
         if (!isUsable(certificate, key)) {
             List<String> hosts = urls.map(url -> url.isUnix() ? "localhost" : url.host())
                     .distinct()
@@ -127,12 +127,12 @@ public final class MemberTls implements AutoCloseable {
                 .anyMatch(url -> !url.isUnix() && !(url.isSecure() && hasAuthority));
     }
 
-    /** Warns if the peer port is a way around authentication. Call it when that is found to be enabled. */
+    /** Warns if the peer port allows bypassing authentication. Call it when authentication is found to be enabled. */
     public void warnOfOpenPeerPort() {
         if (hasOpenPeerPort()) {
-            log.warn("authentication is enabled, but the peer port needs no certificate: whatever reaches it"
-                            + " controls the cluster; use https peer URLs and --peer-trusted-ca-file,"
-                            + " see docs/operate/security.md")
+            log.warn("authentication is enabled, but the peer port does not require a certificate, so anyone who can"
+                            + " reach the port can control the cluster; use https peer URLs and --peer-trusted-ca-file"
+                            + " (see docs/operate/security.md)")
                     .write();
         }
     }
@@ -184,7 +184,7 @@ public final class MemberTls implements AutoCloseable {
             metrics.certificateExpiry.with(context.name(), use).set(expiry.getEpochSecond());
             if (expiresSoon(certificate)) {
                 log.warn("a certificate " + (expiry.isBefore(Instant.now()) ? "has expired" : "expires soon")
-                                + "; replace its file")
+                                + "; replace the certificate file")
                         .with("for", context.name())
                         .with("use", use)
                         .with("subject", certificate.getSubjectX500Principal())

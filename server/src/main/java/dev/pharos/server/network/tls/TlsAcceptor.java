@@ -96,7 +96,7 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
         }
     }
 
-    /** Refuses work for a second handshake: with renegotiations, a client could make the server sign without end. */
+    /** Rejects work for a second handshake: with renegotiations, a client could make the server sign indefinitely. */
     private Executor firstHandshakeOnly(Channel connection) {
         Executor threads = context.handshakeExecutor(connection);
         return step -> {
@@ -125,7 +125,7 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
             handshakeFuture().addListener(done -> {
                 helloBytes = 0;
                 undeliveredBytes = 0;
-                // The handler is still decoding, and a refusal would close it.
+                // The handler is still decoding, and a rejection would close it.
                 ctx.executor().execute(() -> reportHeldBytes(ctx));
             });
         }

@@ -81,7 +81,7 @@ public final class TlsContext implements AutoCloseable {
             this.material = new ReloadingFiles<>(
                     TlsMaterial.paths(files),
                     () -> TlsMaterial.load(files),
-                    reason -> log.warn("changed TLS files can't be used; the previous content stays in use")
+                    reason -> log.warn("cannot load the changed TLS files; the previous versions remain in use")
                             .with("for", name)
                             .with("error", reason)
                             .write());
@@ -147,7 +147,7 @@ public final class TlsContext implements AutoCloseable {
                     RANDOM);
             return context;
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("this JVM has no TLS", impossible);
+            throw new IllegalStateException("this JVM does not support TLS", impossible);
         }
     }
 
@@ -250,8 +250,9 @@ public final class TlsContext implements AutoCloseable {
             String name = goName.endsWith("_POLY1305") ? goName + "_SHA256" : goName;
             if (!List.of(((SSLSocketFactory) SSLSocketFactory.getDefault()).getSupportedCipherSuites())
                     .contains(name)) {
-                throw new IllegalArgumentException("unexpected TLS cipher suite \"" + goName
-                        + "\" in --cipher-suites; recommended are " + String.join(",", DEFAULT_TLS_12_SUITES));
+                throw new IllegalArgumentException(
+                        "unexpected TLS cipher suite \"" + goName + "\" in --cipher-suites; the recommended suites are "
+                                + String.join(",", DEFAULT_TLS_12_SUITES));
             }
             return name;
         }
@@ -358,7 +359,7 @@ public final class TlsContext implements AutoCloseable {
                         && !options.callers().skipAddressCheck()
                         && !CertificateNames.allowsAddress(chain[0], caller)) {
                     throw new CertificateException("none of its SANs matches the address " + caller.getHostAddress()
-                            + "; if DNS doesn't learn it soon, add the address, or set"
+                            + "; unless a DNS update is pending, add the address to the certificate or set"
                             + " --peer-skip-client-san-verification");
                 }
             });
@@ -396,7 +397,7 @@ public final class TlsContext implements AutoCloseable {
         }
 
         private static CertificateException withoutEngine() {
-            return new CertificateException("only connections with an SSLEngine are verified");
+            return new CertificateException("certificate verification requires an SSLEngine");
         }
 
         @Override
@@ -413,7 +414,7 @@ public final class TlsContext implements AutoCloseable {
                 check.run(current.trust().get());
                 if (current.isRevoked(List.of(chain))) {
                     throw new CertificateException(
-                            "serial " + leaf.getSerialNumber().toString(16) + " is revoked");
+                            "serial number " + leaf.getSerialNumber().toString(16) + " is revoked");
                 }
                 checkAllowedNames(leaf, options.callers());
             } catch (CertificateException rejected) {
@@ -426,20 +427,21 @@ public final class TlsContext implements AutoCloseable {
 
         private String explain(CertificateException rejected) {
             if (rejected instanceof CertificateExpiredException) {
-                return "it has expired (" + rejected.getMessage() + ")";
+                return "expired (" + rejected.getMessage() + ")";
             }
             if (rejected instanceof CertificateNotYetValidException) {
-                return "it is not valid yet (" + rejected.getMessage() + ")";
+                return "not yet valid (" + rejected.getMessage() + ")";
             }
             return rejected.getCause() instanceof CertPathBuilderException
-                    ? "it is not signed by a CA in " + options.caFile().orElse("the JVM's trust store")
+                    ? "not signed by a CA in " + options.caFile().orElse("the JVM's trust store")
                     : String.valueOf(rejected.getMessage());
         }
 
         private static void checkAllowedNames(X509Certificate leaf, TlsCallers allowed) throws CertificateException {
             if (!allowed.commonNames().isEmpty()
                     && !allowed.commonNames().contains(CertificateNames.commonName(leaf))) {
-                throw new CertificateException("its common name is not one of the allowed " + allowed.commonNames());
+                throw new CertificateException(
+                        "its common name is not among the allowed names " + allowed.commonNames());
             }
             for (String host : allowed.hostNames()) {
                 if (CertificateNames.covers(leaf, host)) {
@@ -447,7 +449,8 @@ public final class TlsContext implements AutoCloseable {
                 }
             }
             if (!allowed.hostNames().isEmpty()) {
-                throw new CertificateException("none of its SANs is one of the allowed " + allowed.hostNames());
+                throw new CertificateException(
+                        "none of its SANs is among the allowed host names " + allowed.hostNames());
             }
         }
     }

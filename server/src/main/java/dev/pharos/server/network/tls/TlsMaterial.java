@@ -23,8 +23,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /**
  * The content of the TLS files for clients, or for peers, at one moment.
  *
- * @param serving shown to those that connect to this member
- * @param dialing shown to those that this member connects to
+ * @param serving presented on incoming connections
+ * @param dialing presented on outgoing connections
  * @param authorities the trusted CAs; if there are none, {@code trust} uses those of the JVM
  */
 record TlsMaterial(
@@ -68,7 +68,7 @@ record TlsMaterial(
         }
         String names = "certificate " + certificate.orElse("(not set)") + " with key " + key.orElse("(not set)");
         if (certificate.isEmpty() || key.isEmpty()) {
-            throw new IllegalArgumentException(names + ": set both files");
+            throw new IllegalArgumentException(names + ": both the certificate file and the key file must be set");
         }
         try {
             return Optional.of(PemFiles.loadIdentity(Path.of(certificate.get()), Path.of(key.get())));
@@ -88,7 +88,7 @@ record TlsMaterial(
             factory.init(authorities.isEmpty() ? null : store);
             return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException | IOException impossible) {
-            throw new IllegalStateException("this JVM can't verify certificates", impossible);
+            throw new IllegalStateException("this JVM cannot verify certificates", impossible);
         }
     }
 

@@ -151,7 +151,7 @@ class EncodedMessageTest {
 
                 assertThatThrownBy(() -> answer.writeTo(out))
                         .isInstanceOf(IOException.class)
-                        .hasMessageContaining("%d bytes were announced", wrong.pairBytes());
+                        .hasMessageContaining("expected %d bytes", wrong.pairBytes());
                 out.flush();
                 assertThat(target.size()).isLessThan((int) answer.sizeBytes());
             }

@@ -128,7 +128,8 @@ class V2ApiTest {
         V2Client v2 = start(1, "--max-request-bytes=10000");
 
         assertThat(v2.put("/keys/k", "value=" + "v".repeat(11_000)).body()).contains("request is too large");
-        assertThat(v2.put("/keys/k", "value=" + "v".repeat(31_000)).body()).contains("30000 bytes at most");
+        assertThat(v2.put("/keys/k", "value=" + "v".repeat(31_000)).body())
+                .contains("exceeds the limit of 30000 bytes");
         v2.put("/keys" + "/d".repeat(256), "").ok();
         assertThat(v2.put("/keys" + "/d".repeat(257), "").body()).contains("the key is too long");
         assertThat(v2.put("/keys/" + "k".repeat(4096), "").body()).contains("the key is too long");

@@ -197,7 +197,7 @@ public final class ProtobufJsonReader {
         }
     }
 
-    /** Parses single protobuf values from their JSON texts. */
+    /** Parses single protobuf values from their JSON representation. */
     private static final class JsonScalarReader {
         private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
         private static final int MAX_DIGITS = 20;
