@@ -59,7 +59,7 @@ final class DoctorCommandTest {
             survivor.start();
             Await.until(() -> site.run("doctor --command-timeout 100ms")
                     .out()
-                    .contains("Member m0 is running, and waits for m1 and m2"));
+                    .contains("Member m0 is running, but is waiting for m1 and m2"));
             site.member(2).start();
             survivor.join();
             Await.until(() -> site.problems().containsKey("quorum-at-risk"));

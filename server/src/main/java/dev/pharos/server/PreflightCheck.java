@@ -73,14 +73,14 @@ record PreflightCheck(ServerOptions options, ServerLog log) {
         if (failure instanceof ListenException rejected && rejected.takenPort().isPresent()) {
             int port = rejected.takenPort().getAsInt();
             return "port " + port + " is in use by "
-                    + ListeningProcess.find(port).orElse("a process of another user")
-                    + "; stop that process, or start another server beside it with: " + commandForAnotherServer();
+                    + ListeningProcess.find(port).orElse("another process")
+                    + "; stop that process, or start this server on other ports with: " + commandForAnotherServer();
         }
         if (failure instanceof SecuritySetupException) {
-            return "the security options cannot be used";
+            return "the security configuration is invalid";
         }
         if (failure instanceof ListenException) {
-            return "cannot listen on an address";
+            return "cannot listen on a configured address";
         }
         if (failure instanceof UnusableDataDirException
                 || failure instanceof BackendException

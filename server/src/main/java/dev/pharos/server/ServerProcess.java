@@ -50,24 +50,23 @@ final class ServerProcess {
     private void rejectUnsupportedOptions() {
         List<String> unsupported = options.unsupported();
         if (!unsupported.isEmpty()) {
-            throw new ServerStartException("not supported yet: " + String.join(", ", unsupported));
+            throw new ServerStartException(String.join(", ", unsupported) + " is not supported; use --initial-cluster, --discovery-srv or --discovery-token instead");
         }
     }
 
     private void activateFailpoints() throws InterruptedException {
         if (!options.diagnostics().hasFailpoints()) {
             if (environment.keySet().stream().anyMatch(name -> name.matches("GOFAIL_.*|PHAROS_FAILPOINTS"))) {
-                log.warn("the variables for failpoints are ignored; unset them, or add --enable-failpoints in a test")
+                log.warn("ignoring failpoint environment variables; unset them, or add --enable-failpoints in tests")
                         .write();
             }
             return;
         }
-        log.warn("--enable-failpoints is set: this member can be made to fail on purpose; use it only in tests")
+        log.warn("--enable-failpoints is set: faults can be injected into this member; use this flag only in tests")
                 .write();
         Failpoint.Controller controller = ServiceLoader.load(Failpoint.Controller.class)
                 .findFirst()
-                .orElseThrow(() -> new ServerStartException("--enable-failpoints needs the jar pharos-failpoints, which"
-                        + " the packages do not contain. Start the server from a source tree, or remove the flag"));
+                .orElseThrow(() -> new ServerStartException("--enable-failpoints requires the pharos-failpoints jar," + " which is not included in the packages; start the server from a source tree, or remove the flag"));
         try {
             controller.start(environment);
         } catch (IllegalArgumentException malformed) {
@@ -87,7 +86,7 @@ final class ServerProcess {
                 exitAfterRemoval();
                 isEnding = true;
             } else {
-                log.fatal("the member cannot go on").with(cause).write();
+                log.fatal("the member cannot continue").with(cause).write();
                 log.close();
             }
         } finally {

@@ -43,14 +43,13 @@ final class StartupLog {
                 .with("max-heap-bytes", heapBytes)
                 .write();
         if (options.storage().durability() == Durability.UNSAFE) {
-            log.warn("--unsafe-no-fsync is set: acknowledged writes are lost if this machine stops unexpectedly")
+            log.warn("--unsafe-no-fsync is set: acknowledged writes may be lost if this machine crashes or loses power")
                     .write();
         }
         if (options.member().forceNewCluster()) {
-            log.warn("--force-new-cluster is set: all other members are removed and must not run any more")
+            log.warn("--force-new-cluster is set: removing all other members from the cluster; keep them stopped")
                     .write();
-            log.warn("--force-new-cluster may use revisions twice: fencing tokens go back, and watches miss changes;"
-                            + " `pharos cluster recover` prevents that")
+            log.warn("--force-new-cluster may reuse revisions, so fencing tokens can decrease and watches can miss" + " changes; use `pharos cluster recover` to prevent this")
                     .write();
         }
         boolean hasData = dir.inspect() instanceof DataDirContent.Ours;
@@ -69,7 +68,7 @@ final class StartupLog {
                 .map(StartupLog::reachable)
                 .orElse(url);
         boolean isDefault = url.matches("http://(localhost|127\\.0\\.0\\.1):2379");
-        return "\nPharos " + BuildInfo.current() + " is ready. Ctrl-C stops it.\n"
+        return "\nPharos " + BuildInfo.current() + " is ready. Press Ctrl-C to stop.\n"
                 + "  clients  " + String.join(", ", texts(urls)) + "\n"
                 + (options.service().http().console() && console.startsWith("http")
                         ? "  console  " + console + "/ui/\n"

@@ -234,7 +234,7 @@ class AutoJoinTest {
                             .addPeerURLs("http://192.0.2.1:2380")
                             .build());
             assertThatThrownBy(startJoining(second, first, "existing")::get)
-                    .hasMessageContaining("set --initial-advertise-peer-urls to an address of this machine");
+                    .hasMessageContaining("set --initial-advertise-peer-urls to an external address of this machine");
             assertThat(memberIds(client)).hasSize(1);
         }
     }
@@ -267,7 +267,7 @@ class AutoJoinTest {
             LocalServer second = cluster.newMember(home.resolve("second"), "--discovery-insecure-transport=false");
 
             assertThatThrownBy(startJoining(second, cluster.member(0), "existing")::get)
-                    .hasMessageContaining(cluster.clientUrl() + " has no TLS");
+                    .hasMessageContaining(cluster.clientUrl() + " does not use TLS");
         }
     }
 }

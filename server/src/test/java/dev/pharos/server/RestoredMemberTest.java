@@ -131,7 +131,7 @@ class RestoredMemberTest {
             starting.interrupt();
             starting.join();
             assertThat(member.failure().orElseThrow())
-                    .hasMessageContaining("older copy")
+                    .hasMessageContaining("outdated copy")
                     .hasMessageContaining("etcdctl member remove "
                             + Long.toHexString(founder(member, "etcd-cluster").id()));
         }

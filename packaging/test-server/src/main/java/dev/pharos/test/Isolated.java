@@ -38,7 +38,7 @@ record Isolated(Class<?> type, @Nullable Object target) {
             return new Isolated(loader().loadClass(name), null);
         } catch (ClassNotFoundException missing) {
             throw new IllegalStateException(
-                    "the jar of pharos-test-server contains no server; install it again with: mvn -Pquick install",
+                    "the pharos-test-server jar does not contain the server; rebuild it with: mvn -Pquick install",
                     missing);
         }
     }

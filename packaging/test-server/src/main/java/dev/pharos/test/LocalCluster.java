@@ -51,7 +51,7 @@ public final class LocalCluster implements AutoCloseable {
 
     static void requireMembers(int members) {
         if (members < 1) {
-            throw new IllegalArgumentException("a cluster has at least one member, not " + members);
+            throw new IllegalArgumentException("the number of members must be at least 1, but is " + members);
         }
     }
 

@@ -82,8 +82,7 @@ public final class LocalClusterExtension
     public LocalCluster cluster() {
         LocalCluster running = cluster;
         if (running == null) {
-            throw new IllegalStateException("the cluster runs from the first test of a class to the last;"
-                    + " the field with @RegisterExtension must be static");
+            throw new IllegalStateException("the cluster is available only while its test class runs;" + " the @RegisterExtension field must be static");
         }
         return running;
     }

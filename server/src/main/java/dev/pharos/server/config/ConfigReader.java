@@ -135,7 +135,7 @@ public final class ConfigReader {
 
     private void rejectOtherPrograms(List<String> arguments) {
         if (!arguments.isEmpty() && Set.of("gateway", "grpc-proxy").contains(arguments.get(0))) {
-            log.add(LogLevel.FATAL, arguments.get(0) + " is a command of bin/pharos agent");
+            log.add(LogLevel.FATAL, "not a server command; run `pharos " + arguments.get(0) + "` instead");
             throw new ConfigExitException(new ConfigResult.Failure(1, "", log.entries()));
         }
     }
@@ -181,7 +181,7 @@ public final class ConfigReader {
         private final transient ConfigResult result;
 
         ConfigExitException(ConfigResult result) {
-            super("the program exits without starting a server", null, false, false);
+            super("the process exits without starting a server", null, false, false);
             this.result = result;
         }
 
@@ -203,16 +203,16 @@ public final class ConfigReader {
                     Show the version.
 
                   pharos help server
-                    Show all flags. "pharos help" lists the other commands.
+                    Show all server flags. "pharos help" lists the other commands.
 
                   pharos --config-file FILE
-                    Start a member with the options in a file. Other flags and variables are ignored.
+                    Start a member with the options in FILE. Other flags and their environment variables are ignored.
 
                 """;
 
         private static final String HEADER = """
 
-                Every flag has an environment variable: --data-dir is ETCD_DATA_DIR or PHAROS_DATA_DIR.
+                You can also set each flag in the environment: for --data-dir, set PHAROS_DATA_DIR or ETCD_DATA_DIR.
                 Write durations as 300ms, 5s or 1h30m, and booleans as --flag or --flag=false.
                 """;
 
@@ -299,7 +299,7 @@ public final class ConfigReader {
             String proxy = values.text(FlagTable.PROXY);
             if (!proxy.isEmpty() && !proxy.equals("off")) {
                 throw new InvalidOptionException(
-                        "v2 proxy is gone, and --proxy can't be configured as " + GoStrings.quote(proxy));
+                        "Pharos has no v2 proxy; --proxy must be off, not " + GoStrings.quote(proxy));
             }
             if (values.isSet(FlagTable.PROXY)) {
                 warnWithoutEffect(FlagTable.PROXY, "Pharos has no v2 proxy");

@@ -16,7 +16,7 @@ record DeprecatedFlag(String name, FlagType flagType, String successor, String g
 
     private static final String NO_V2 = "only --enable-v2 controls the v2 API";
     private static final String NO_PROXY = "Pharos has no v2 proxy";
-    private static final String OBSOLETE = "it is obsolete";
+    private static final String OBSOLETE = "the flag is obsolete";
 
     static Iterable<DeprecatedFlag> all() {
         return Iterables.concat(renamed(), gates(), withoutEffect(), ignored());
@@ -63,7 +63,7 @@ record DeprecatedFlag(String name, FlagType flagType, String successor, String g
                 noEffect("experimental-enable-v2v3", FlagType.TEXT, NO_V2),
                 noEffect("v2-deprecation", FlagType.TEXT, NO_V2),
                 noEffect("log-package-levels", FlagType.TEXT, "--log-level applies to all packages"),
-                noEffect("max-snapshots", FlagType.UINT, "the store itself is the only snapshot"),
+                noEffect("max-snapshots", FlagType.UINT, "the store serves as the only snapshot"),
                 noEffect("next-cluster-version-compatible", FlagType.BOOL, OBSOLETE),
                 noEffect("proxy-dial-timeout", FlagType.UINT, NO_PROXY),
                 noEffect("proxy-failure-wait", FlagType.UINT, NO_PROXY),

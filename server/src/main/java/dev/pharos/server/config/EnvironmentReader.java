@@ -76,7 +76,7 @@ final class EnvironmentReader {
         }
         if (hasBothVariables) {
             log.warn(
-                    "environment variable is overridden by another one",
+                    "environment variable is overridden by its PHAROS_ equivalent",
                     new LogField("variable-name", ETCD + suffix),
                     new LogField("overridden-by", name));
         }

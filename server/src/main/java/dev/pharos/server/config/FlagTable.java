@@ -17,14 +17,14 @@ final class FlagTable {
             new FlagGroup("Member", MemberFlags.member()),
             new FlagGroup("Raft", MemberFlags.raft()),
             new FlagGroup("Clustering", MemberFlags.clustering()),
-            new FlagGroup("Discovery by a token", MemberFlags.discovery()),
+            new FlagGroup("Token discovery", MemberFlags.discovery()),
             new FlagGroup("Service", ServiceFlags.service()),
             new FlagGroup("Storage", ServiceFlags.storage()),
             new FlagGroup("TLS for clients", SecurityFlags.client()),
             new FlagGroup("TLS for peers", SecurityFlags.peer()),
-            new FlagGroup("TLS for both, and users", SecurityFlags.common()),
+            new FlagGroup("Common TLS settings, authentication and auditing", SecurityFlags.common()),
             new FlagGroup("Logging and metrics", ServiceFlags.diagnostics()),
-            new FlagGroup("Checks and features", ServiceFlags.checks()));
+            new FlagGroup("Consistency checks and feature gates", ServiceFlags.checks()));
     private final Map<String, Flag> current = new LinkedHashMap<>();
     private final Map<String, DeprecatedFlag> deprecated = new LinkedHashMap<>();
     private final Map<String, FlagType> types = new LinkedHashMap<>();

@@ -84,7 +84,7 @@ enum FlagType {
                 // etcd's message comes first.
                 parseUrls(each);
                 throw new InvalidOptionException(
-                        "\"" + each + "\" is no origin; write it like https://example.org, without a path");
+                        "\"" + each + "\" is not a valid origin; use the form https://example.org, without a path");
             }
             origins.add(origin.replaceFirst("^(http://.*):80$|^(https://.*):443$", "$1$2"));
         }

@@ -23,18 +23,18 @@ final class MemberFlags {
     static List<Flag> member() {
         return List.of(
                 flag("name", TEXT, "default", "Name of this member, unique in its cluster."),
-                flag("data-dir", TEXT, "", "Directory for all data of the member; default ${name}.etcd."),
-                flag("wal-dir", TEXT, "", "Separate directory for the log."),
-                flag("listen-peer-urls", URLS, "http://localhost:2380", "Addresses to listen on for other members."),
-                flag("listen-client-urls", URLS, "http://localhost:2379", "Addresses to listen on for clients."),
-                flag("listen-client-http-urls", URLS, "", "Addresses for HTTP, if gRPC and HTTP are to be separate."),
-                flag("listen-metrics-urls", URLS, "", "Additional addresses for metrics and health."),
+                flag("data-dir", TEXT, "", "Directory for the member's data. The default is ${name}.etcd."),
+                flag("wal-dir", TEXT, "", "Separate directory for the write-ahead log (WAL)."),
+                flag("listen-peer-urls", URLS, "http://localhost:2380", "URLs to listen on for other members."),
+                flag("listen-client-urls", URLS, "http://localhost:2379", "URLs to listen on for clients."),
+                flag("listen-client-http-urls", URLS, "", "URLs to listen on for HTTP, separately from gRPC."),
+                flag("listen-metrics-urls", URLS, "", "Additional URLs that serve metrics and health checks."),
                 flag(
                         PortOffset.FLAG,
                         UINT,
                         "0",
-                        "Added to the default ports and name, for another server on the same machine."),
-                flag("config-file", TEXT, "", "File with the options; all other flags are then ignored.")
+                        "Number added to the default ports and name, to run another server on this machine."),
+                flag("config-file", TEXT, "", "YAML or JSON configuration file. All other flags are then ignored.")
                         .withFileKey(""),
                 flag("version", BOOL, "false", "Print the version and exit.").withFileKey(""));
     }
@@ -43,14 +43,14 @@ final class MemberFlags {
         return List.of(
                 flag("heartbeat-interval", UINT, "100", "Milliseconds between the leader's heartbeats."),
                 flag("election-timeout", UINT, "1000", "Milliseconds without a leader until an election starts."),
-                flag("initial-election-tick-advance", BOOL, "true", "Shorten the wait for the first election."),
-                flag("pre-vote", BOOL, "true", "Ask the other members before starting an election."),
-                flag("snapshot-count", UINT64, "10000", "Applied entries between two snapshots."),
-                flag("snapshot-catchup-entries", UINT64, "5000", "Entries kept in the log from before a snapshot."),
-                flag("max-wals", UINT, "5", "Log files kept for members that lag; 0 keeps all."),
-                flag("raft-read-timeout", DURATION, "5s", "Longest silence of a peer connection.")
+                flag("initial-election-tick-advance", BOOL, "true", "Accepted for compatibility; has no effect."),
+                flag("pre-vote", BOOL, "true", "Start an election only if a quorum would vote for this member."),
+                flag("snapshot-count", UINT64, "10000", "Number of applied entries between snapshots. Pharos treats the value 10000 as 100000."),
+                flag("snapshot-catchup-entries", UINT64, "5000", "Raft log entries to keep after a snapshot."),
+                flag("max-wals", UINT, "5", "Number of old WAL files to keep for lagging members; 0 keeps all."),
+                flag("raft-read-timeout", DURATION, "5s", "Read timeout of peer connections; at least 5s.")
                         .withFileKey(""),
-                flag("raft-write-timeout", DURATION, "5s", "Longest time that a write to a peer may take.")
+                flag("raft-write-timeout", DURATION, "5s", "Write timeout of peer connections; at least 5s.")
                         .withFileKey(""));
     }
 
@@ -60,56 +60,56 @@ final class MemberFlags {
                         "initial-advertise-peer-urls",
                         URLS,
                         "http://localhost:2380",
-                        "Addresses at which other members reach this one."),
+                        "URLs at which the other members reach this member."),
                 flag(
                         "advertise-client-urls",
                         URLS,
                         "http://localhost:2379",
-                        "Addresses at which clients reach this member."),
-                flag("initial-cluster", TEXT, "default=http://localhost:2380", "The first members: name=url,..."),
-                flag("initial-cluster-state", CLUSTER_STATE, "new", "new to found a cluster, existing to join one."),
+                        "URLs at which clients reach this member."),
+                flag("initial-cluster", TEXT, "default=http://localhost:2380", "Initial members, as name=url,..."),
+                flag("initial-cluster-state", CLUSTER_STATE, "new", "new creates a cluster; existing joins one."),
                 flag(
                         "initial-cluster-token",
                         TEXT,
                         "etcd-cluster",
                         "Distinguishes clusters that have the same members."),
-                flag("auto-join", BOOL, "false", "Without data, add this member to the running cluster."),
-                flag("strict-reconfig-check", BOOL, "true", "Refuse membership changes that could cost the quorum."),
-                flag("max-learners", INT, "1", "How many learners a cluster may have."),
-                flag("force-new-cluster", BOOL, "false", "Continue alone with the data of a lost cluster."),
-                flag("discovery-srv", TEXT, "", "DNS domain whose SRV records name the members."),
-                flag("discovery-srv-name", TEXT, "", "Suffix of the SRV service."),
-                flag("discovery-fallback", FALLBACK, "exit", "Only exit is allowed.")
+                flag("auto-join", BOOL, "false", "Join the running cluster if the data directory is empty."),
+                flag("strict-reconfig-check", BOOL, "true", "Reject membership changes that risk quorum loss."),
+                flag("max-learners", INT, "1", "Maximum number of learners (non-voting members) in the cluster."),
+                flag("force-new-cluster", BOOL, "false", "Remove all other members from the cluster, and continue with this member's data."),
+                flag("discovery-srv", TEXT, "", "DNS domain whose SRV records list the initial members."),
+                flag("discovery-srv-name", TEXT, "", "Suffix of the service name in the SRV records."),
+                flag("discovery-fallback", FALLBACK, "exit", "Action if discovery fails. Only exit is supported.")
                         .withFileKey(""),
-                flag("discovery", TEXT, "", "Address of the former discovery service."));
+                flag("discovery", TEXT, "", "URL of etcd's v2 discovery service. Not supported."));
     }
 
     static List<Flag> discovery() {
         return List.of(
-                flag("discovery-token", TEXT, "", "Identifies the new cluster.").withFileKey("discovery-config.token"),
-                flag("discovery-endpoints", LIST, "", "Endpoints of the cluster that holds the token.")
+                flag("discovery-token", TEXT, "", "Token that identifies the new cluster.").withFileKey("discovery-config.token"),
+                flag("discovery-endpoints", LIST, "", "Endpoints of the cluster used for discovery.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "endpoints"),
-                flag("discovery-dial-timeout", DURATION, "2s", "Longest wait for a connection.")
+                flag("discovery-dial-timeout", DURATION, "2s", "Has no effect; see --discovery-request-timeout.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "dial-timeout"),
-                flag("discovery-request-timeout", DURATION, "5s", "Longest wait for an answer.")
+                flag("discovery-request-timeout", DURATION, "5s", "Timeout of a request, including connecting.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "request-timeout"),
-                flag("discovery-keepalive-time", DURATION, "2s", "Time between pings.")
+                flag("discovery-keepalive-time", DURATION, "2s", "Interval between keepalive pings.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "keepalive-time"),
-                flag("discovery-keepalive-timeout", DURATION, "6s", "Longest wait for the answer to a ping.")
+                flag("discovery-keepalive-timeout", DURATION, "6s", "Timeout for the response to a ping.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "keepalive-timeout"),
-                flag("discovery-insecure-transport", BOOL, "true", "Connect without TLS.")
+                flag("discovery-insecure-transport", BOOL, "true", "Connect without TLS, except to https URLs.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "secure.insecure-transport"),
-                flag("discovery-insecure-skip-tls-verify", BOOL, "false", "Don't verify certificates.")
+                flag("discovery-insecure-skip-tls-verify", BOOL, "false", "Do not verify server certificates.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "secure.insecure-skip-tls-verify"),
-                flag("discovery-cert", TEXT, "", "Own certificate.").withFileKey(DISCOVERY_CLIENT_KEY + "secure.cert"),
-                flag("discovery-key", TEXT, "", "Key of the certificate.")
+                flag("discovery-cert", TEXT, "", "Client certificate file for discovery.").withFileKey(DISCOVERY_CLIENT_KEY + "secure.cert"),
+                flag("discovery-key", TEXT, "", "Private key file for --discovery-cert.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "secure.key"),
-                flag("discovery-cacert", TEXT, "", "Certificate authority of that cluster.")
+                flag("discovery-cacert", TEXT, "", "CA file for verifying the discovery endpoints.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "secure.cacert"),
-                flag("discovery-user", TEXT, "", "user or user:password.")
+                flag("discovery-user", TEXT, "", "User to log in as: user or user:password.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "auth.username"),
-                flag("discovery-password", TEXT, "", "Password.").withFileKey(DISCOVERY_CLIENT_KEY + "auth.password"),
-                flag("discovery-password-file", TEXT, "", "File with the password in its first line.")
+                flag("discovery-password", TEXT, "", "Password of --discovery-user.").withFileKey(DISCOVERY_CLIENT_KEY + "auth.password"),
+                flag("discovery-password-file", TEXT, "", "File whose first line is the password.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "auth.password-file"));
     }
 }

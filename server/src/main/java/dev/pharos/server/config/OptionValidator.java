@@ -34,7 +34,7 @@ record OptionValidator(OptionValues values) {
             String urls = flag.equals("initial-cluster") ? text.replaceAll("(^|,)[^,=]*=", "$1") : text;
             rejectIf(
                     !Passwords.hideInUrls(urls).equals(urls),
-                    "--" + flag + " has a URL with a password; remove it, and use --discovery-user for a login");
+                    "--" + flag + " contains a URL with a password; remove the password and use --discovery-user");
         }
         LogFlags.read(values);
         checkAddresses();
@@ -121,7 +121,7 @@ record OptionValidator(OptionValues values) {
                         + " \"discovery-endpoints\" or \"discovery-srv\"");
         rejectIf(
                 hasToken && values.isTrue("auto-join"),
-                "--auto-join needs --initial-cluster or --discovery-srv, not --discovery-token");
+                "--auto-join cannot be used with --discovery-token; use --initial-cluster or --discovery-srv");
         rejectIf(hasEndpoints != hasToken, "both --discovery-token and --discovery-endpoints must be set");
     }
 
@@ -148,7 +148,7 @@ record OptionValidator(OptionValues values) {
                 "unknown auto-compaction-mode " + GoStrings.quote(mode));
         rejectIf(
                 values.duration("auto-compaction-min-retention").toSeconds() < 1,
-                "--auto-compaction-min-retention must be at least 1s; for no compaction, use --auto-maintenance=false");
+                "--auto-compaction-min-retention must be at least 1s; to disable automatic compaction, use --auto-maintenance=false");
     }
 
     private void checkGates() {
@@ -200,10 +200,10 @@ record OptionValidator(OptionValues values) {
         boolean hasCertificate = values.hasText("peer-cert-file") && values.hasText("peer-key-file");
         rejectIf(
                 !hasCertificate && !values.isTrue("peer-auto-tls"),
-                "a peer URL with https needs --peer-cert-file and --peer-key-file, or --peer-auto-tls");
+                "an https peer URL requires --peer-cert-file and --peer-key-file, or --peer-auto-tls");
         rejectIf(
                 !hasCertificate && values.hasText("peer-trusted-ca-file"),
-                "no CA signs the certificates of --peer-auto-tls; set --peer-cert-file and --peer-key-file,"
+                "--peer-auto-tls generates self-signed certificates, which no CA can verify; set --peer-cert-file and --peer-key-file,"
                         + " or remove --peer-trusted-ca-file");
         rejectIf(
                 !values.names("peer-cert-allowed-cn").isEmpty()
@@ -220,7 +220,7 @@ record OptionValidator(OptionValues values) {
     /** Without a CA file, etcd accepts the certificates of all public CAs, or silently checks nothing. */
     private void requireAuthority(String caFlag, String authFlag, String... restrictions) {
         if (!values.hasText(caFlag)) {
-            String advice = " needs --" + caFlag + ", the CA that signs the certificates to accept";
+            String advice = " requires --" + caFlag + ", which specifies the CA for verifying certificates";
             rejectIf(values.isTrue(authFlag), "--" + authFlag + advice);
             for (String flag : restrictions) {
                 rejectIf(values.hasText(flag), "--" + flag + advice);

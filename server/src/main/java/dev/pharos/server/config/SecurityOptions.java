@@ -105,7 +105,7 @@ public record SecurityOptions(
                 throw new InvalidOptionException(INVALID);
             }
             if (kind.equals("jwt") && settings.getOrDefault("sign-method", "").isEmpty()) {
-                throw new InvalidOptionException(INVALID + ": --auth-token=jwt needs a sign-method, such as ES256");
+                throw new InvalidOptionException(INVALID + ": --auth-token=jwt requires a sign-method, such as ES256");
             }
             return new TokenOptions(kind.isEmpty() ? "simple" : kind, settings);
         }

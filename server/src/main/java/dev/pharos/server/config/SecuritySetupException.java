@@ -10,6 +10,6 @@ public final class SecuritySetupException extends ServerStartException {
     }
 
     public SecuritySetupException(String subject, String reason, Exception cause) {
-        super(subject + " can't be set up: " + reason, cause);
+        super("cannot set up " + subject + ": " + reason, cause);
     }
 }

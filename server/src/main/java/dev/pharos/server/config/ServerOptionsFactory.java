@@ -168,7 +168,7 @@ record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, 
         if (interval.compareTo(MIN_PROGRESS_INTERVAL) >= 0) {
             return interval;
         }
-        log.warn("set watch-progress-notify-interval to its minimum", new LogField("minimum", MIN_PROGRESS_INTERVAL));
+        log.warn("--watch-progress-notify-interval is too short; using the minimum", new LogField("minimum", MIN_PROGRESS_INTERVAL));
         return MIN_PROGRESS_INTERVAL;
     }
 
@@ -279,7 +279,7 @@ record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, 
 
     private DiagnosticsOptions diagnostics() {
         if (LogFlags.isCompressionRequested(values)) {
-            log.warn("rotated log files are not compressed");
+            log.warn("log compression is not supported; rotated log files are not compressed");
         }
         return new DiagnosticsOptions(
                 LogFlags.read(values),

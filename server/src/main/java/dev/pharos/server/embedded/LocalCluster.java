@@ -158,7 +158,7 @@ public final class LocalCluster implements AutoCloseable {
         Optional<LocalServer> leader = agreedLeader();
         while (leader.isEmpty()) {
             if (System.nanoTime() > deadline) {
-                throw new IllegalStateException("the running members didn't agree on a leader within a minute");
+                throw new IllegalStateException("the running members did not agree on a leader within a minute");
             }
             LockSupport.parkNanos(POLL_INTERVAL_NANOS);
             leader = agreedLeader();

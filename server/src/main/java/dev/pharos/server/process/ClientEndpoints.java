@@ -121,7 +121,7 @@ public final class ClientEndpoints {
 
     private void openAll(GrpcServerConfig grpc, InProcessGrpcServer inProcessServer, HttpServices services) {
         if (options.service().sockets().reusePort() && !eventLoops.canSharePorts()) {
-            log.warn("--socket-reuse-port has no effect: this platform doesn't support shared ports")
+            log.warn("--socket-reuse-port has no effect: this platform does not support shared ports")
                     .write();
         }
         Monitoring monitoring = services.monitoring();

@@ -48,7 +48,7 @@ public record MemberHealthAdapter(MemberContext member, Duration timeout) implem
     }
 
     private Optional<String> stall() {
-        return stall("a write to the log", member.node().currentLogWrite())
+        return stall("a write to the WAL", member.node().currentLogWrite())
                 .or(() -> stall("a write to the store", member.node().currentApply()));
     }
 

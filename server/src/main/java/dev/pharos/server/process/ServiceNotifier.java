@@ -67,10 +67,10 @@ public final class ServiceNotifier {
 
     private void deliver(String state) throws IOException, InterruptedException {
         if (!socket.startsWith("/") && !socket.startsWith("@")) {
-            throw new IOException("not the address of a Unix domain socket");
+            throw new IOException("NOTIFY_SOCKET is not the address of a Unix domain socket");
         }
         if (!Epoll.isAvailable()) {
-            throw new IOException("no Unix domain sockets on this platform", Epoll.unavailabilityCause());
+            throw new IOException("this platform does not support Unix domain sockets", Epoll.unavailabilityCause());
         }
         // Names in the abstract namespace start with a null byte, which the variable writes as @.
         String path = socket.startsWith("@") ? "\0" + socket.substring(1) : socket;

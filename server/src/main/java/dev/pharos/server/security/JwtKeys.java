@@ -55,7 +55,7 @@ record JwtKeys(String algorithm, Optional<Key> signingKey, List<Key> verifyingKe
         }
         if (algorithm.startsWith("HS")) {
             Path file =
-                    privateFile.orElseThrow(() -> new IllegalArgumentException("set priv-key to the secret's file"));
+                    privateFile.orElseThrow(() -> new IllegalArgumentException("set priv-key to the file with the secret"));
             Key secret = new SecretKeySpec(PemFiles.read(file), "HmacSHA" + algorithm.substring(2));
             return new JwtKeys(algorithm, Optional.of(secret), List.of(secret));
         }
@@ -70,11 +70,11 @@ record JwtKeys(String algorithm, Optional<Key> signingKey, List<Key> verifyingKe
         for (Key key : keys.verifyingKeys()) {
             // Also throws if the key is of another kind.
             if (keys.verifies(key, PROBE, new byte[64])) {
-                throw new IllegalArgumentException("this JDK accepts forged signatures (CVE-2022-21449); update it");
+                throw new IllegalArgumentException("this JDK accepts forged signatures (CVE-2022-21449); update the JDK");
             }
         }
         if (privateFile.isPresent() && !keys.verifies(PROBE, keys.sign(PROBE))) {
-            throw new IllegalArgumentException(verifying + " lacks the public key of " + privateFile.get());
+            throw new IllegalArgumentException(verifying + " does not contain the public key for " + privateFile.get());
         }
         return keys;
     }
@@ -96,7 +96,7 @@ record JwtKeys(String algorithm, Optional<Key> signingKey, List<Key> verifyingKe
             throw new IllegalArgumentException(file + " is malformed: " + malformed.getMessage(), malformed);
         }
         if (keys.isEmpty()) {
-            throw new IllegalArgumentException(file + " contains no unencrypted " + kind + " key in PEM");
+            throw new IllegalArgumentException(file + " contains no unencrypted " + kind + " key in PEM format");
         }
         return List.copyOf(keys);
     }
@@ -126,7 +126,7 @@ record JwtKeys(String algorithm, Optional<Key> signingKey, List<Key> verifyingKe
         if (key instanceof Ed25519PrivateKeyParameters edwards) {
             return edwards.generatePublicKey();
         }
-        throw new IOException("the key is not for RSA, ECDSA or Ed25519");
+        throw new IOException("the key is not an RSA, ECDSA or Ed25519 key");
     }
 
     byte[] sign(byte[] content) {
@@ -168,7 +168,7 @@ record JwtKeys(String algorithm, Optional<Key> signingKey, List<Key> verifyingKe
 
     private IllegalArgumentException unsuitable(Key key, Exception cause) {
         return new IllegalArgumentException(
-                "this " + key.getAlgorithm() + " key doesn't fit sign-method " + algorithm, cause);
+                "the " + key.getAlgorithm() + " key cannot be used with sign-method " + algorithm, cause);
     }
 
     private Signature newSignature() throws GeneralSecurityException {

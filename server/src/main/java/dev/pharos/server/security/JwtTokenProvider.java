@@ -69,7 +69,7 @@ final class JwtTokenProvider implements TokenProvider {
         this.ring = new ReloadingFiles<>(
                 Stream.concat(privateFile.stream(), publicFile.stream()).toList(),
                 () -> new KeyRing(JwtKeys.load(algorithm, privateFile, publicFile), newCache(), newCache()),
-                reason -> log.warn("changed JWT keys can't be used; the previous ones stay in use")
+                reason -> log.warn("cannot load the changed JWT keys; still using the previous keys")
                         .with("error", reason)
                         .write());
         repeat(thread, ring::refresh, 1, 1, TimeUnit.SECONDS);

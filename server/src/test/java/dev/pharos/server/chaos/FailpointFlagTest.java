@@ -15,7 +15,7 @@ class FailpointFlagTest {
     void failpoints_need_a_flag_and_the_log_warns_of_them(@TempDir Path folder) {
         ServerSettings settings = ServerSettings.in(folder).environment("PHAROS_FAILPOINTS", "beforeCommit=panic");
         try (TestServerProcess server = TestServerProcess.start(settings)) {
-            assertThat(server.tail()).anyMatch(line -> line.contains("the variables for failpoints are ignored"));
+            assertThat(server.tail()).anyMatch(line -> line.contains("ignoring failpoint environment variables"));
         }
         try (TestServerProcess server = TestServerProcess.launch(settings.withFlags("--enable-failpoints"))) {
             assertThat(server.awaitEnd()).isEqualTo(2);

@@ -54,7 +54,7 @@ class OpenFilesTest {
             assertThat(server.isAlive()).as(server::describe).isTrue();
             assertThat(server.tail())
                     .as("few lines, however many are refused")
-                    .filteredOn(line -> line.contains("refusing connections"))
+                    .filteredOn(line -> line.contains("rejecting connections"))
                     .hasSizeBetween(1, 20);
 
             for (Socket client : clients) {
@@ -129,7 +129,7 @@ class OpenFilesTest {
         ServerSettings setting = ServerSettings.in(folder).withBefore(List.of("prlimit", "--nofile=200"));
         try (TestServerProcess server = TestServerProcess.launch(setting)) {
             assertThat(server.awaitEnd()).isEqualTo(1);
-            assertThat(server.describe()).contains("this process may have 200 files open", "LimitNOFILE");
+            assertThat(server.describe()).contains("the open file limit of this process is 200,", "LimitNOFILE");
         }
     }
 

@@ -98,7 +98,7 @@ class CommandLineReaderTest {
         ConfigResult.Failure failure = TestConfigReader.rejected("gateway", "start");
         assertThat(failure.exitCode()).isEqualTo(1);
         assertThat(TestConfigReader.messages(failure.notices()))
-                .containsExactly("gateway is a command of bin/pharos agent");
+                .containsExactly("not a server command; run `pharos gateway` instead");
     }
 
     @Test

@@ -37,7 +37,7 @@ class EnvironmentReaderTest {
         ConfigResult.Options result = TestConfigReader.accepted(Map.of("ETCD_NAME", "theirs", "PHAROS_NAME", "ours"));
         assertThat(result.options().member().name()).isEqualTo("ours");
         assertThat(TestConfigReader.messages(result.notices()))
-                .contains("environment variable is overridden by another one");
+                .contains("environment variable is overridden by its PHAROS_ equivalent");
     }
 
     @Test

@@ -54,8 +54,8 @@ class OptionValidatorTest {
                 "--listen-client-urls=https://127.0.0.1:1 --advertise-client-urls=https://127.0.0.1:1|TLS key/cert"
                         + " (--cert-file, --key-file) must be provided for client url URL with HTTPS scheme",
                 "--auth-token=nope|auth: invalid auth options",
-                "--auth-token=jwt|auth: invalid auth options: --auth-token=jwt needs a sign-method, such as ES256",
-                "--proxy=on|v2 proxy is gone, and --proxy can't be configured as \"on\"",
+                "--auth-token=jwt|auth: invalid auth options: --auth-token=jwt requires a sign-method, such as ES256",
+                "--proxy=on|Pharos has no v2 proxy; --proxy must be off, not \"on\"",
             })
     void invalid_options_are_rejected_with_the_messages_of_etcd(String arguments, String text) {
         assertThat(TestConfigReader.error(TestConfigReader.rejected(arguments.split(" "))))
@@ -91,10 +91,10 @@ class OptionValidatorTest {
         for (String flag : List.of("--peer-client-cert-auth", "--peer-crl-file=f", "--peer-cert-allowed-cn=n")) {
             assertThat(TestConfigReader.error(TestConfigReader.rejected(
                             "--listen-peer-urls=https://127.0.0.1:1", "--peer-auto-tls", flag)))
-                    .contains("needs --peer-trusted-ca-file");
+                    .contains("requires --peer-trusted-ca-file");
         }
         assertThat(TestConfigReader.error(TestConfigReader.rejected(
                         "--listen-metrics-urls=https://127.0.0.1:1", "--auto-tls", "--client-cert-auth")))
-                .contains("needs --trusted-ca-file");
+                .contains("requires --trusted-ca-file");
     }
 }

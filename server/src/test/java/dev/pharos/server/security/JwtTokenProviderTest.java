@@ -155,7 +155,7 @@ class JwtTokenProviderTest {
     void unusable_keys_are_explained() throws Exception {
         Map<String, String> keys = newKeys("RS256", "EC");
 
-        assertThatThrownBy(() -> provider(keys)).hasMessageContaining("doesn't fit sign-method RS256");
+        assertThatThrownBy(() -> provider(keys)).hasMessageContaining("cannot be used with sign-method RS256");
         assertThatThrownBy(() -> provider(Map.of("sign-method", "none"))).hasMessageContaining("is unknown");
         assertThatThrownBy(() -> issue(provider(Map.of("sign-method", "ES256", "pub-key", keys.get("pub-key")))))
                 .hasMessageContaining("verify-only");

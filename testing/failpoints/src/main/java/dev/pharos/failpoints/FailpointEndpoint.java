@@ -45,7 +45,7 @@ public final class FailpointEndpoint implements AutoCloseable {
         try {
             server = HttpServer.create(address, 0);
         } catch (IOException e) {
-            throw new UncheckedIOException("the failpoint endpoint can't listen on " + address, e);
+            throw new UncheckedIOException("the failpoint endpoint cannot listen on " + address, e);
         }
         server.createContext("/", FailpointEndpoint::serve);
         // The server's thread inherits the daemon status of the thread that starts it.

@@ -94,7 +94,7 @@ final class FailpointEndpointTest {
 
         assertThatThrownBy(() -> FailpointEndpoint.open(taken))
                 .isInstanceOf(UncheckedIOException.class)
-                .hasMessageContaining("can't listen");
+                .hasMessageContaining("cannot listen");
     }
 
     private HttpResponse<String> call(String method, String path, String body)

@@ -85,14 +85,13 @@ public final class AutoJoin {
             Optional<RemoteCluster> remote = join.fetchRemoteCluster();
             if (founder.isPresent()
                     && remote.map(view -> awaitsFounder(view, founder.get())).orElse(!isRunning)) {
-                log.info("auto-join: founding the cluster, because --initial-cluster-state is new and no"
-                                + " running cluster answers")
+                log.info("auto-join: creating a new cluster, because --initial-cluster-state is new and no" + " running cluster responds")
                         .write();
                 return founder.get();
             }
             isRunning |= remote.isPresent();
             if (remote.isEmpty()) {
-                report("no other member answers at its peer URL; the initial cluster is "
+                report("no other member responds at its peer URL; the initial cluster is "
                         + options.bootstrap().initialCluster());
             } else if (ownsPeerUrls(remote.get()) && isVersionChecked(join, remote.get())) {
                 Optional<ClusterMember> self = callVoter(remote.get().members(), this::prepare)
@@ -105,7 +104,7 @@ public final class AutoJoin {
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }
         throw new ServerStartException(
-                "could not join the cluster in " + TIMEOUT.toMinutes() + " minutes: " + obstacle);
+                "could not join the cluster within " + TIMEOUT.toMinutes() + " minutes: " + obstacle);
     }
 
     /** Before anything is changed: a member that can't start must not be added, nor replace another. */
@@ -114,7 +113,7 @@ public final class AutoJoin {
                 .filter(member -> !Set.copyOf(member.peerUrls()).equals(peerUrls))
                 .toList());
         if (!isReported) {
-            report("no member reports the version of its cluster");
+            report("no member has reported the cluster version");
         }
         return isReported;
     }
@@ -132,12 +131,12 @@ public final class AutoJoin {
         boolean spansMachines = remote.members().stream()
                 .anyMatch(member -> member.peerUrls().stream().noneMatch(LOOPBACK_URL.asMatchPredicate()));
         if (spansMachines && peerUrls.stream().allMatch(LOOPBACK_URL.asMatchPredicate())) {
-            throw new ServerStartException("the other members cannot reach this one at " + peerUrls
-                    + ": set --initial-advertise-peer-urls to an address of this machine");
+            throw new ServerStartException("the other members cannot reach this member at the loopback URLs " + peerUrls
+                    + "; set --initial-advertise-peer-urls to an external address of this machine");
         }
         Optional<String> problem = PeerUrlProbe.findProblem(options.member().urls());
         problem.ifPresent(reason ->
-                report("--initial-advertise-peer-urls must lead to this member's --listen-peer-urls, but " + reason));
+                report("--initial-advertise-peer-urls must point to this member's --listen-peer-urls, but " + reason));
         return problem.isEmpty();
     }
 
@@ -154,8 +153,8 @@ public final class AutoJoin {
             String name = options.member().name();
             if (list.getMembersList().stream()
                     .anyMatch(member -> member.getName().equals(name))) {
-                throw new ServerStartException("the cluster has a member " + name
-                        + " with other peer URLs: choose another --name, or remove that member");
+                throw new ServerStartException("the cluster already has a member named " + name
+                        + " with different peer URLs; choose another --name, or remove that member");
             }
             MemberAddRequest add = MemberAddRequest.newBuilder()
                     .addAllPeerURLs(peerUrls)
@@ -173,7 +172,7 @@ public final class AutoJoin {
         }
         MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(id).build();
         call(voter, cluster -> cluster.memberRemove(remove));
-        log.warn("auto-join: removed the former member with these peer URLs, because its data is gone")
+        log.warn("auto-join: removed the former member with these peer URLs, because its data is lost")
                 .with("member-id", Long.toHexString(id))
                 .write();
         return Optional.empty();
@@ -219,7 +218,7 @@ public final class AutoJoin {
             peers.members(List.copyOf(peerUrls)).get();
             return true;
         } catch (ExecutionException unreachable) {
-            report("this member stays a learner, because it can't be reached at its advertised peer URLs: "
+            report("this member remains a learner, because it is unreachable at its advertised peer URLs: "
                     + CompletionCause.of(unreachable).getMessage());
             return false;
         }
@@ -231,7 +230,7 @@ public final class AutoJoin {
         try {
             callVoter(state.members().values(), voter -> call(voter, cluster -> cluster.memberPromote(request)))
                     .ifPresent(promoted ->
-                            log.info("auto-join: this member now votes").write());
+                            log.info("auto-join: promoted this member to a voting member").write());
         } catch (ClusterDiscoveryException rejected) {
             // Authentication may just have been enabled, or the password may be corrected in the cluster.
             report(String.valueOf(rejected.getMessage()));
@@ -247,7 +246,7 @@ public final class AutoJoin {
                 .filter(url -> url.startsWith("http"))
                 .toList();
         if (endpoints.isEmpty()) {
-            report("no other member serves clients yet");
+            report("no other member is serving clients yet");
             return Optional.empty();
         }
         if (options.bootstrap().discovery().credentials().requiresTls()
@@ -268,7 +267,7 @@ public final class AutoJoin {
 
     private static String describe(StatusRuntimeException failure, String endpoint) {
         if (failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
-            return "no answer in time: the cluster may have no majority";
+            return "the request to " + endpoint + " timed out; the cluster may have no quorum";
         }
         Throwable cause = failure.getCause();
         return cause == null
@@ -329,7 +328,7 @@ public final class AutoJoin {
                 return listener;
             } catch (IOException failure) {
                 throw new ServerStartException(
-                        "cannot listen at " + url + ": " + failure.getMessage() + "; check --listen-peer-urls",
+                        "cannot listen on " + url + ": " + failure.getMessage() + "; check --listen-peer-urls",
                         failure);
             }
         }
@@ -347,7 +346,7 @@ public final class AutoJoin {
                         return Optional.empty();
                     }
                 } while (!listeners.isEmpty() && System.nanoTime() - deadline < 0);
-                return Optional.of("another program listens at " + url);
+                return Optional.of("another process is listening at " + url);
             } catch (IOException failure) {
                 return Optional.of("cannot connect to " + url + " (" + failure + ")");
             }

@@ -54,7 +54,7 @@ final class ClusterJoin {
                 throw new ServerStartException(problem);
             }
             sources.log()
-                    .warn("cannot join yet; trying again")
+                    .warn("cannot join the cluster yet; retrying")
                     .with("error", problem)
                     .write();
             TimeUnit.MILLISECONDS.sleep(RETRY_TIME.toMillis() / 5);
@@ -118,7 +118,7 @@ final class ClusterJoin {
             }
         }
         return Optional.ofNullable(matches.get(name))
-                .orElseThrow(() -> new ServerStartException("the initial cluster has no member " + name));
+                .orElseThrow(() -> new ServerStartException("the initial cluster has no member named " + name));
     }
 
     /**
@@ -167,7 +167,7 @@ final class ClusterJoin {
             }
             TimeUnit.MILLISECONDS.sleep(VERSION_PAUSE_MILLIS);
         }
-        throw new ServerStartException(INCOMPATIBLE + ": no member reports the version of its cluster");
+        throw new ServerStartException(INCOMPATIBLE + ": no member has reported the cluster version");
     }
 
     /**

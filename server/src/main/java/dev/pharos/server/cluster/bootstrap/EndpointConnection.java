@@ -65,8 +65,7 @@ final class EndpointConnection implements AutoCloseable {
         Credentials given = options.credentials();
         if (given.requiresTls() && endpoint.startsWith("http://")) {
             throw new ClusterDiscoveryException(
-                    endpoint + " has no TLS, but the --discovery flags ask for it; give that"
-                            + " member an https client URL, or remove the flags for TLS");
+                    endpoint + " does not use TLS, but the --discovery-* flags require TLS;" + " give that member an https client URL, or remove the TLS flags");
         }
         boolean usesTls = given.requiresTls() || endpoint.startsWith("https://");
         return (usesTls ? builder.sslContext(sslContext(given)) : builder.usePlaintext()).build();
@@ -74,7 +73,7 @@ final class EndpointConnection implements AutoCloseable {
 
     private static SslContext sslContext(Credentials given) {
         if (given.certFile().isPresent() != given.keyFile().isPresent()) {
-            throw new ClusterDiscoveryException("set both --discovery-cert and --discovery-key");
+            throw new ClusterDiscoveryException("--discovery-cert and --discovery-key must be set together");
         }
         try {
             return new ClientTls(
@@ -85,7 +84,7 @@ final class EndpointConnection implements AutoCloseable {
                             Optional.empty())
                     .loadForGrpc();
         } catch (IllegalArgumentException unusable) {
-            throw new ClusterDiscoveryException("the --discovery flags for TLS: " + unusable.getMessage());
+            throw new ClusterDiscoveryException("invalid --discovery-* TLS flags: " + unusable.getMessage());
         }
     }
 

@@ -33,14 +33,14 @@ public final class LeaseWait {
                             Long.parseLong(Files.readString(file).strip()))
                     .minusNanos(System.nanoTime() - startNanos);
             if (!rest.isNegative()) {
-                log.info("waiting until the leases of the former cluster have ended, so that no lock has two holders")
+                log.info("waiting until the leases of the former cluster have expired, so that no lock has two holders")
                         .with("remaining", rest.truncatedTo(ChronoUnit.MILLIS))
                         .write();
                 TimeUnit.NANOSECONDS.sleep(rest.toNanos());
             }
             Files.delete(file);
         } catch (IOException | NumberFormatException unusable) {
-            throw new ServerStartException(file + " must have a number of milliseconds: " + unusable, unusable);
+            throw new ServerStartException("cannot read the wait time in milliseconds from " + file + ": " + unusable, unusable);
         }
     }
 }

@@ -7,11 +7,7 @@ public final class LostEntriesException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public LostEntriesException(Heartbeat heartbeat) {
-        super("this member has confirmed the log up to entry " + heartbeat.commit() + " to its leader but does not have"
-                + " it any more: the data directory is an older copy, or was restored from a backup for this member"
-                + " alone. Remove the member with `etcdctl member remove " + Long.toHexString(heartbeat.to())
-                + "`, add it"
-                + " anew with `etcdctl member add`, and start it with an empty data directory and"
-                + " --initial-cluster-state=existing; it gets its data from the others");
+        super("this member has lost Raft log entries that it acknowledged, up to index " + heartbeat.commit() + ": the data directory is an outdated copy, or only this member was restored from a backup." + " Remove the member with `etcdctl member remove " + Long.toHexString(heartbeat.to())
+                + "`, add it again with `etcdctl member add`, and start it with an empty data directory and" + " --initial-cluster-state=existing. The member then receives the data from the leader");
     }
 }

@@ -58,7 +58,7 @@ public final class RestoreCheck {
         }
         for (int attempts = 0; !compareWithPeers(restored.get()); attempts++) {
             if (attempts % ATTEMPTS_PER_LOG_LINE == 0) {
-                log.info("waiting for another member: this one was restored from a backup and has to know theirs")
+                log.info("waiting for another member, to verify that it was restored from the same backup")
                         .with("members", restored.get().members().toString())
                         .write();
             }
@@ -102,7 +102,7 @@ public final class RestoreCheck {
         if (remote.member(self.id())
                 .filter(known -> !known.clientUrls().isEmpty())
                 .isPresent()) {
-            throw conflict(self, remote, "know this member from before the restore");
+            throw conflict(self, remote, "have a record of this member from before the restore");
         }
     }
 
@@ -113,11 +113,9 @@ public final class RestoreCheck {
                 .findFirst()
                 .orElse("");
         return new ServerStartException("the data in " + dir.root()
-                + " was restored from a backup, but the other members go on"
-                + " with their own: they " + reason + ". To bring this member back: " + removeCommand
+                + " was restored from a backup, but the other members were not restored from the same backup: they " + reason + ". To rejoin the cluster, run " + removeCommand
                 + "`etcdctl member add "
-                + self.name() + " --peer-urls=" + String.join(",", self.peerUrls()) + "`, then start it with an empty"
-                + " data directory and --initial-cluster-state=existing; it gets its data from the others. To go back"
-                + " to the backup instead: stop all members, restore it for each of them, and start them");
+                + self.name() + " --peer-urls=" + String.join(",", self.peerUrls()) + "`, then start this member with an empty"
+                + " data directory and --initial-cluster-state=existing. To restore the whole cluster instead," + " stop all members, restore the backup on each member, and start them again");
     }
 }

@@ -73,7 +73,7 @@ public final class ClusterVersionMonitor {
         try {
             proposal.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException failure) {
-            throw new ServerStartException("the cluster version was not set: " + failure.getMessage(), failure);
+            throw new ServerStartException("cannot set the cluster version: " + failure.getMessage(), failure);
         }
     }
 

@@ -66,7 +66,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
             impossibleHeartbeats = 0;
             onRoleChange(taken);
         } else if (event instanceof LeaderStalled stalled) {
-            log.warn("transferring leadership: the log or the store makes no progress; check the disk")
+            log.warn("transferring leadership: writes to the WAL or the store are stalled; check the disk")
                     .with("term", stalled.term())
                     .with("successor", Long.toHexString(stalled.successor()))
                     .write();

@@ -70,9 +70,9 @@ public final class MemberPublisher {
                 .map(other -> other.hasStarted() ? other.name() : String.join(",", other.peerUrls()))
                 .sorted()
                 .toList();
-        String forQuorum = missing.isEmpty() ? "the election of a leader" : String.join(" and ", missing);
-        return "Member " + options.member().name() + " is running, and waits for "
-                + (member.status().leader() == 0 ? forQuorum : "the leader's log");
+        String forQuorum = missing.isEmpty() ? "a leader election" : String.join(" and ", missing);
+        return "Member " + options.member().name() + " is running, but is waiting for "
+                + (member.status().leader() == 0 ? forQuorum : "log entries from the leader");
     }
 
     /** A learner doesn't serve linearizable reads to clients, but it may use them itself. */
@@ -105,7 +105,7 @@ public final class MemberPublisher {
         } catch (ExecutionException | TimeoutException retried) {
             if (retried.getCause() instanceof RequestRejectedException rejection
                     && rejection.error() == EtcdError.STOPPED) {
-                throw new ServerStartException("the member has stopped before it could join its cluster", retried);
+                throw new ServerStartException("the member stopped before it could join its cluster", retried);
             }
             return false;
         }

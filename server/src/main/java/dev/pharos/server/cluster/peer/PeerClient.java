@@ -152,7 +152,7 @@ public final class PeerClient implements AutoCloseable {
         return tryInTurn(leader.peerUrls(), url -> post(url + RENEWALS_PATH, request, RenewalBatch.parser()))
                 .thenApply(response -> {
                     if (response.getValuesCount() != leases.size()) {
-                        throw new PeerUnreachableException("the response is for another number of leases");
+                        throw new PeerUnreachableException("the response contains the wrong number of leases");
                     }
                     return response.getValuesList();
                 });
@@ -221,7 +221,7 @@ public final class PeerClient implements AutoCloseable {
     private static <T> CompletableFuture<T> tryInTurn(
             List<String> urls, Function<String, CompletableFuture<T>> request) {
         CompletableFuture<T> result =
-                CompletableFuture.failedFuture(new PeerUnreachableException("no peer URL responds: " + urls));
+                CompletableFuture.failedFuture(new PeerUnreachableException("no peer URL responded: " + urls));
         for (String url : urls) {
             result = result.exceptionallyCompose(failure -> CompletionCause.of(failure) instanceof PeerRejectedException
                     ? CompletableFuture.failedFuture(CompletionCause.of(failure))

@@ -146,8 +146,8 @@ final class RaftRequestRouter implements RequestHandler {
 
         @Override
         protected void onTooLarge(long atLeastBytes) {
-            reportFailure("a message of " + atLeastBytes + " bytes");
-            exchange.respond(CompleteHttpResponse.error(413, "error reading raft message: it is too long"));
+            reportFailure("the message is too large: at least " + atLeastBytes + " bytes");
+            exchange.respond(CompleteHttpResponse.error(413, "error reading raft message: the message is too large"));
         }
 
         private void reportFailure(String reason) {

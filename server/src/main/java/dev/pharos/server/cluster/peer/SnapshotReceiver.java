@@ -63,7 +63,7 @@ final class SnapshotReceiver {
             previous = transfers.put(member, request);
         }
         if (previous != null) {
-            previous.abort("the member has started another transfer");
+            previous.abort("the sender started another transfer");
         }
         return true;
     }
@@ -78,7 +78,7 @@ final class SnapshotReceiver {
             closed = true;
             open = Map.copyOf(transfers);
         }
-        open.values().forEach(request -> request.abort("the network is closing"));
+        open.values().forEach(request -> request.abort("this member is shutting down"));
     }
 
     /**
@@ -137,14 +137,14 @@ final class SnapshotReceiver {
 
         private void accept(Optional<RaftMessage> received) {
             if (received.isEmpty() || !(received.get() instanceof InstallSnapshot snapshot)) {
-                reject(CompleteHttpResponse.error(400, "wrong raft message type"), "it is not a snapshot message");
+                reject(CompleteHttpResponse.error(400, "wrong raft message type"), "not a snapshot message");
                 return;
             }
             Optional<CompleteHttpResponse> rejection = registry.rejection(snapshot);
             if (rejection.isPresent()) {
-                reject(rejection.get(), "it is not from a member, or not for this one");
+                reject(rejection.get(), "the sender was removed, or the recipient is another member");
             } else if (!admit(snapshot.from(), this)) {
-                reject(CompleteHttpResponse.error(503, "too many snapshots are arriving"), "too many are arriving");
+                reject(CompleteHttpResponse.error(503, "too many concurrent snapshots"), "too many transfers");
             } else {
                 message = snapshot;
                 exchange.setBufferedBytes(snapshot.snapshot().data().size());
@@ -161,7 +161,7 @@ final class SnapshotReceiver {
         private void reject(CompleteHttpResponse httpResponse, String reason) {
             rejected = true;
             String from = PeerRequestHeaders.senderName(exchange.head(), registry);
-            listener.receiveFailed(from, "a snapshot was refused: " + reason);
+            listener.receiveFailed(from, "rejected a snapshot: " + reason);
             exchange.respond(httpResponse);
         }
 

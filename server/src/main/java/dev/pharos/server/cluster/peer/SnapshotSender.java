@@ -42,14 +42,14 @@ final class SnapshotSender {
         try {
             threads.execute(transfer);
         } catch (RejectedExecutionException rejected) {
-            transfer.fail("too many snapshots are waiting, or the network is closing");
+            transfer.fail("too many snapshots are queued, or this member is shutting down");
         }
     }
 
     /** Aborts all transfers. */
     void close() {
         for (Runnable waiting : threads.shutdownNow()) {
-            ((SnapshotTransfer) waiting).fail("the network is closing");
+            ((SnapshotTransfer) waiting).fail("this member is shutting down");
         }
     }
 

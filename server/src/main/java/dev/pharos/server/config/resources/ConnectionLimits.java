@@ -26,7 +26,7 @@ public final class ConnectionLimits {
                 .chargedTo(options.memory().connections(), options.bytesPerConnection());
         this.peers = createLimit("peers", files.peers(), Integer.MAX_VALUE, WhenFull.EVICT_SILENT);
         this.monitoring = createLimit("monitoring", files.monitoring(), Integer.MAX_VALUE, WhenFull.EVICT_SILENT);
-        log.info("dividing the limit of open files")
+        log.info("allocated the open file limit")
                 .with("limit", files.limit())
                 .with("files-of-store", files.store())
                 .with("connections-of-clients", options.maxClientConnections())
@@ -42,7 +42,7 @@ public final class ConnectionLimits {
             counts.rejected().increment();
             long rejected = throttle.eventsToLog();
             if (rejected > 0) {
-                log.warn("refusing connections: too many are open, in total or from one address")
+                log.warn("rejecting connections: the total or per-address connection limit is reached")
                         .with("from", source)
                         .with("open", counts.open().value())
                         .with("limit", max)

@@ -61,9 +61,8 @@ record FileBudget(long limit, int processors) {
 
     void requireEnough() {
         if (limit < reserved() + MIN_CLIENTS) {
-            throw new ServerStartException("this process may have " + limit
-                    + " files open, and a member needs at least " + (reserved() + MIN_CLIENTS)
-                    + "; raise the limit with `ulimit -n`, or LimitNOFILE= of systemd");
+            throw new ServerStartException("the open file limit of this process is " + limit + ", but a member needs at least " + (reserved() + MIN_CLIENTS)
+                    + "; raise the limit with `ulimit -n`, or with LimitNOFILE= in the systemd unit");
         }
     }
 }

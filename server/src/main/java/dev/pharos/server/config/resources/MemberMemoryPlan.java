@@ -65,9 +65,9 @@ public final class MemberMemoryPlan {
      */
     MemberMemoryPlan(long heapBytes, int maxMessageBytes) {
         if (heapBytes < MIN_HEAP_BYTES) {
-            throw new ServerStartException("the heap may grow to " + heapBytes / MIB
-                    + " MiB, and a member needs at least " + MIN_HEAP_BYTES / MIB
-                    + "; raise PHAROS_HEAP, or leave it out: the default fits the machine");
+            throw new ServerStartException("the maximum heap size is " + heapBytes / MIB
+                    + " MiB, but a member needs at least " + MIN_HEAP_BYTES / MIB
+                    + " MiB; increase PHAROS_HEAP, or unset it to use the default");
         }
         this.heapBytes = heapBytes;
         this.maxMessageBytes = maxMessageBytes;
@@ -84,7 +84,7 @@ public final class MemberMemoryPlan {
                 + tokenBytes()
                 + store.oldIndexBytes()
                 + store.v2CacheBytes();
-        require(state + MIN_POOL_BYTES <= budget.capacityBytes(), "the full state must leave clients a pool");
+        require(state + MIN_POOL_BYTES <= budget.capacityBytes(), "the state limits must leave memory for clients");
         require(
                 new FairBudget(heapShareOfCalls()).maxChargeBytes() < store.txnReadBytes(),
                 "a response that was admitted must not be dropped when its transaction is applied");

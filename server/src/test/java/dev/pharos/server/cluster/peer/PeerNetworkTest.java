@@ -200,7 +200,7 @@ final class PeerNetworkTest {
         one.events.await("send failed 2 the member has no usable peer URL");
         assertThatThrownBy(() -> PeerUrl.parse("unix:///tmp/x:1"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("Unix sockets don't work");
+                .hasMessageContaining("members cannot connect over Unix sockets");
     }
 
     @Test

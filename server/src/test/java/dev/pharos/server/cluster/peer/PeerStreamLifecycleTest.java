@@ -78,7 +78,7 @@ final class PeerStreamLifecycleTest {
         closing(stream(member, "msgapp"));
         Append large = SampleRaftMessages.append(1, 2, 1_000_000, 7);
         int sent = 0;
-        while (member.events.count("send failed 2 too many messages are waiting") == 0) {
+        while (member.events.count("send failed 2 the send queue is full") == 0) {
             assertThat(sent).as("messages that fit").isLessThan(MORE_THAN_FIT);
             member.network.send(large);
             sent++;
@@ -94,7 +94,7 @@ final class PeerStreamLifecycleTest {
         for (int i = 0; i < 100; i++) {
             member.network.send(SampleRaftMessages.append(1, 2, 1_000_000, i));
         }
-        member.events.await("send failed 2 the msgapp stream has ended");
+        member.events.await("send failed 2 the msgapp stream was closed");
         assertThat(member.inbox.losses()).isPositive();
     }
 

@@ -145,7 +145,7 @@ final class SnapshotTransferTest {
             two.events.await("arriving 1");
             one.network.sendSnapshot(REQUESTED, delivery);
             assertThat(delivery.next()).isEqualTo("delivered");
-            two.events.await("snapshot failed 1 the member has started another transfer");
+            two.events.await("snapshot failed 1 the sender started another transfer");
             assertThat(hanging.readThrough("\r\n")).contains("500");
         }
         assertThat(two.snapshots.fates)

@@ -89,7 +89,7 @@ final class AppendStreamDecoder implements FrameDecoder {
 
     private void startEntries(long count) {
         if (count < 0 || count > maxBytes) {
-            throw new MalformedRecordException("a frame claims " + Long.toUnsignedString(count) + " entries");
+            throw new MalformedRecordException("invalid entry count in a frame: " + Long.toUnsignedString(count));
         }
         entries = new ArrayList<>();
         remainingEntries = count;
@@ -103,7 +103,7 @@ final class AppendStreamDecoder implements FrameDecoder {
 
     private int entryLength() {
         if (frameBytes > maxBytes) {
-            throw new MalformedRecordException("a frame has more entries than fit into " + maxBytes + " bytes");
+            throw new MalformedRecordException("the entries of a frame exceed the limit of " + maxBytes + " bytes");
         }
         int length = buffer.readLength(maxBytes - frameBytes);
         frameBytes += length + ENTRY_OVERHEAD_BYTES;

@@ -51,15 +51,14 @@ final class FrameBuffer {
     int readLength(long max) {
         return readLength(
                 max,
-                "If it is a request of a member with a larger --max-request-bytes, start all members with the same");
+                "Check that all members use the same --max-request-bytes");
     }
 
     /** @param advice what to do if the length is above the maximum */
     int readLength(long max, String advice) {
         long length = readLong();
         if (length < 0 || length > max) {
-            throw new MalformedRecordException("a frame claims " + Long.toUnsignedString(length) + " bytes, at most "
-                    + max + " are allowed here. " + advice);
+            throw new MalformedRecordException("a frame of " + Long.toUnsignedString(length) + " bytes exceeds the limit of " + max + " bytes. " + advice);
         }
         return (int) length;
     }

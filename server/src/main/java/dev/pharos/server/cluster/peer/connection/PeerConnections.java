@@ -153,7 +153,7 @@ public final class PeerConnections {
         PeerStreamWriter stream = writerFor(message);
         OfferResult result = stream == null ? OfferResult.CLOSED : stream.offer(message);
         if (stream == null ? !poster.post(message) : result != OfferResult.ACCEPTED) {
-            reportDropped(result == OfferResult.FULL ? "too many messages are waiting" : "no stream is open");
+            reportDropped(result == OfferResult.FULL ? "the send queue is full" : "no stream is open");
         }
     }
 

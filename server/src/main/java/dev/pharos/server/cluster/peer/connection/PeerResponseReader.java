@@ -20,7 +20,7 @@ class PeerResponseReader extends SimpleChannelInboundHandler<HttpObject> {
 
     private final Consumer<PeerResponse> callback;
     private final StringBuilder text = new StringBuilder();
-    private String closeReason = "the connection was closed before the response";
+    private String closeReason = "the connection was closed before a response arrived";
     private long startNanos;
     private int status;
     private boolean completed;

@@ -150,7 +150,7 @@ final class PeerStreamReader {
                 return;
             }
             Runnable onOverflow =
-                    () -> exceptionCaught(ctx, new MalformedRecordException("too many incomplete messages"));
+                    () -> exceptionCaught(ctx, new MalformedRecordException("incomplete messages exceed the memory limit"));
             memory = context.options().limits().budget().open(ctx.channel(), onOverflow);
             LocalMember self = context.self();
             FullHttpRequest request =
@@ -197,7 +197,7 @@ final class PeerStreamReader {
 
         private void deliver(RaftMessage message) {
             if (message instanceof InstallSnapshot) {
-                throw new MalformedRecordException("a snapshot message without a body");
+                throw new MalformedRecordException("received a snapshot message without a body");
             }
             context.inbox().receive(message);
         }
@@ -219,7 +219,7 @@ final class PeerStreamReader {
                 memory.setHeldBytes(0);
             }
             if (status == 0) {
-                connectFailed(url, error == null ? "the connection was closed before the response" : error);
+                connectFailed(url, error == null ? "the connection was closed before a response arrived" : error);
             } else if (status != 200) {
                 String text = rejectionText.toString().strip();
                 peer.markUrlFailed(url);
@@ -227,7 +227,7 @@ final class PeerStreamReader {
                 reportFailed("HTTP status " + status + " " + text);
             } else if (error == null) {
                 // For example, because it has accepted a newer stream.
-                reportLost("the member has closed it");
+                reportLost("the peer closed the stream");
             } else {
                 peer.markFailed("cannot read the " + type.pathName() + " stream: " + error);
                 reportLost(error);

@@ -98,7 +98,7 @@ final class PeerStreamWriter implements ExchangeListener {
             }
         } catch (RuntimeException failure) {
             out.release();
-            closeNow(CloseMode.ABORT, "a message can't be encoded: " + failure);
+            closeNow(CloseMode.ABORT, "cannot encode a message: " + failure);
             return;
         }
         send(out);
@@ -117,7 +117,7 @@ final class PeerStreamWriter implements ExchangeListener {
 
     @Override
     public void onDisconnect() {
-        closeNow(CloseMode.ABORT, "the member has closed the " + type.pathName() + " stream");
+        closeNow(CloseMode.ABORT, "the peer closed the " + type.pathName() + " stream");
     }
 
     /** Sends a keep-alive frame. Must be called three times within the read timeout of the member. */
@@ -131,7 +131,7 @@ final class PeerStreamWriter implements ExchangeListener {
                 encoder.writeKeepAlive(out);
                 send(out);
             } else if (isBlockedForTooLong(System.nanoTime())) {
-                closeNow(CloseMode.ABORT, "the member doesn't read the " + type.pathName() + " stream");
+                closeNow(CloseMode.ABORT, "the peer stopped reading the " + type.pathName() + " stream");
             }
         });
     }
@@ -157,7 +157,7 @@ final class PeerStreamWriter implements ExchangeListener {
         queue.clear();
         connections.writerClosed(type, this, error);
         if (hasDropped) {
-            connections.reportDropped("the " + type.pathName() + " stream has ended");
+            connections.reportDropped("the " + type.pathName() + " stream was closed");
         }
         if (mode == CloseMode.GRACEFUL) {
             exchange.endResponse();

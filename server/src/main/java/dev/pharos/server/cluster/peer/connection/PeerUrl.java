@@ -22,10 +22,10 @@ public record PeerUrl(String host, int port, boolean isSecure) {
         boolean isSecure = "https".equals(uri.getScheme());
         if (!isSecure && !"http".equals(uri.getScheme())) {
             throw new IllegalArgumentException("the peer URL " + text
-                    + " is not supported: use http:// or https://; Unix sockets don't work between members");
+                    + " is not supported: use http:// or https://; members cannot connect over Unix sockets");
         }
         if (uri.getHost() == null || uri.getPort() < 1 || uri.getPort() > MAX_PORT) {
-            throw new IllegalArgumentException("the peer URL " + text + " must name a host and a port");
+            throw new IllegalArgumentException("the peer URL " + text + " must include a host and a port");
         }
         return new PeerUrl(bare(uri.getHost()), uri.getPort(), isSecure);
     }

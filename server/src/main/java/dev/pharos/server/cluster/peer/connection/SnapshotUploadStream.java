@@ -141,7 +141,7 @@ public final class SnapshotUploadStream extends OutputStream {
 
     private static InterruptedIOException interrupted() {
         Thread.currentThread().interrupt();
-        return new InterruptedIOException("the network is closing");
+        return new InterruptedIOException("this member is shutting down");
     }
 
     /** Passes events from the event loop to the blocked thread. Thread-safe. */
@@ -171,7 +171,7 @@ public final class SnapshotUploadStream extends OutputStream {
             while (result == null && !channel.isWritable()) {
                 long remainingNanos = deadline - System.nanoTime();
                 if (remainingNanos <= 0) {
-                    throw new IOException("the member has stopped reading");
+                    throw new IOException("the peer stopped reading the snapshot");
                 }
                 TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
             }
