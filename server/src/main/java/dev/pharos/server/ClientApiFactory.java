@@ -92,7 +92,7 @@ record ClientApiFactory(
                 options().service().limits().maxTxnOps());
     }
 
-    /** Also starts the detector that ends the streams which require a leader when there is none. */
+    /** Also starts the detector that closes the streams that require a leader when the cluster has no leader. */
     private List<ServerInterceptor> createInterceptors(List<ServerServiceDefinition> definitions, WatchHub watchHub) {
         LeaderRequiredInterceptor leaderRequired = new LeaderRequiredInterceptor();
         Runnable onLeaderLost = () -> {
@@ -136,10 +136,10 @@ record ClientApiFactory(
         return v2;
     }
 
-    /** Starts to observe the member, which must have applied its log, and to keep room in its store and its heap. */
+    /** Starts monitoring and the maintenance of store and heap space. The member must have applied its log. */
     void startMaintenance(ClusterMonitor monitor) {
         CompactionOptions compaction = options().storage().compaction();
-        Optional<History> history = compaction.retention() instanceof Retention.WhatFits retention
+        Optional<History> history = compaction.retention() instanceof Retention.SpaceBased retention
                 ? Optional.of(new History(
                         retention.minimum(),
                         () -> monitor.timeline()

@@ -116,7 +116,7 @@ import java.util.function.Consumer;
  * ResourceCloser}, so a failed start and {@link #close} take the same path and undo the steps in reverse order.
  *
  * <p>One exception to that order lets calls in progress finish: the client ports stop accepting first, but their
- * connections and event loops close only after the Raft node, which answers the pending proposals when it stops.
+ * connections and event loops close only after the Raft node, which completes the pending proposals when it stops.
  *
  * <p>One thread starts the member, and any thread may close it. The components run on their own threads, and report a
  * failure that they can't recover from to {@code onFailure}.
@@ -141,7 +141,7 @@ public final class KvServer implements AutoCloseable {
     private final StoreObservers observers;
     private final EventLoops eventLoops;
 
-    /** Apart from those of clients: each hop of Raft would otherwise wait for all requests that have arrived. */
+    /** Separate from the client event loops, so that Raft messages do not wait behind client requests. */
     private final EventLoops peerLoops;
 
     private final V2PeerStatistics peerStatistics = new V2PeerStatistics();
@@ -159,7 +159,7 @@ public final class KvServer implements AutoCloseable {
     /**
      * Starts a member and returns when it serves clients.
      *
-     * @param onFailure called when the member can't continue; the process should end then
+     * @param onFailure called when the member can't continue; the process should then exit
      * @throws RuntimeException if the member can't start; the message says why, and nothing is left running
      */
     public static KvServer start(ServerOptions options, ServerLog log, Consumer<Throwable> onFailure)
@@ -203,7 +203,7 @@ public final class KvServer implements AutoCloseable {
         // Long reads keep the backend open, so they end before it closes.
         resources.register(pools.readerThreads()::shutdownNow);
         this.observers = StoreObservers.of(store, startWaitingCalls(), metrics, options);
-        // Registered before the Raft node, so that it closes after it: calls in progress still get their answers.
+        // Registered before the Raft node, so that it closes after it: calls in progress still get responses.
         ResourceCloser clientResources = resources.register(new ResourceCloser());
 
         this.peerLoops = clientResources.register(EventLoops.start(Math.max(1, PROCESSORS / 4), "peers"));
@@ -227,7 +227,7 @@ public final class KvServer implements AutoCloseable {
         restoreCheck.awaitRestoredPeer();
         network.attach(peerStatistics.measuring(member.node()));
         joinCluster(peerClient, membership);
-        followAuthentication();
+        observeAuthentication();
         startBackgroundTasks(apis, membership, peerHashes);
         leaseWait.await(log);
         openClientEndpoints(apis, network, console, health, clientResources);
@@ -243,14 +243,14 @@ public final class KvServer implements AutoCloseable {
         return new Authenticator(member, options.security(), componentOptions.memory(), log);
     }
 
-    /** Only now: after a restart of all members, the time of their start must not count against the leases. */
+    /** Runs last: after a restart of all members, their startup time must not count against the leases. */
     private void startLeaseExpiry(LeadershipListener leadership) {
         leadership.servingStarted();
         detach(LeaseReaper.start(
                 store.replicatedState().leases(), member.ownWrites(), pools.leases(), System::nanoTime));
     }
 
-    private void followAuthentication() {
+    private void observeAuthentication() {
         logins = (request, result) -> {
             authenticator.onApplied(request, result);
             accounts.onApplied(member.auth(), store.store().stagedRevision());
@@ -317,7 +317,7 @@ public final class KvServer implements AutoCloseable {
                 listener);
     }
 
-    /** Any thread. Reports the removal a second later, so that the answer to the removal request still leaves. */
+    /** Thread-safe. Reports the removal a second later, so that the response to the removal request is still sent. */
     private void onMemberRemoved() {
         if (removalReported.compareAndSet(false, true)) {
             Future<?> unused =
@@ -431,7 +431,7 @@ public final class KvServer implements AutoCloseable {
         resources.register(PeerEndpoints.open(componentOptions, peerLoops, router, admission, log));
     }
 
-    /** Returns when the cluster knows this member's name and client URLs, and a cluster version is set. */
+    /** Blocks until this member's name and client URLs are published, and a cluster version is set. */
     private void joinCluster(PeerClient peerClient, PeerReachability peers) throws InterruptedException {
         PeerVersionCollector peerVersions = new PeerVersionCollector(member, peerClient);
         publish(new MemberPublisher(member, peerVersions, options, log), peers);
@@ -439,24 +439,24 @@ public final class KvServer implements AutoCloseable {
                 .start(pools.timer(), options.diagnostics().downgradeCheckInterval());
     }
 
-    /** After the first failed attempt, the client port tells operators that this member runs, and what it waits for. */
+    /** After the first failed attempt, the client port reports what this member is waiting for. */
     private void publish(MemberPublisher publisher, PeerReachability peers) throws InterruptedException {
         if (publisher.tryPublish()) {
             return;
         }
-        ListenerGroup notice = clientEndpoints.openNotice(() -> publisher.describeWait(peers));
+        ListenerGroup startup = clientEndpoints.openStartupListener(() -> publisher.describeWait(peers));
         try {
             boolean isPublished = false;
             while (!isPublished) {
                 isPublished = publisher.tryPublish();
             }
         } finally {
-            notice.shutdown();
-            notice.shutdownNow();
+            startup.shutdown();
+            startup.shutdownNow();
         }
     }
 
-    /** Starts the care of the store, and prepares the leadership transfer before a stop. */
+    /** Starts the maintenance of the store, and registers the leadership transfer at shutdown. */
     private void startBackgroundTasks(
             ClientApiFactory apis, PeerMembershipSync membership, PeerHashCollector peerHashes) {
         resources.register(new ShutdownLeaderTransfer(member, membership, componentOptions, log)::run);
@@ -528,7 +528,7 @@ public final class KvServer implements AutoCloseable {
 
     /**
      * The WAL and the snapshots of a member that starts. Closes them after a failed start, unless the Raft node owns
-     * them already. One thread.
+     * them already. Not thread-safe.
      */
     private static final class RaftStorage implements AutoCloseable {
         private final MemberStorage storage;

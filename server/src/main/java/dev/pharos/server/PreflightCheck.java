@@ -33,7 +33,7 @@ record PreflightCheck(ServerOptions options, ServerLog log) {
      * Waits for the addresses if this data directory has been in use before: the previous process may still be
      * stopping.
      *
-     * @throws UnusableDataDirException if the data directory belongs to another program
+     * @throws UnusableDataDirException if the data directory belongs to another application
      * @throws ListenException if an address can't be listened on
      */
     void run() throws InterruptedException {
@@ -68,7 +68,7 @@ record PreflightCheck(ServerOptions options, ServerLog log) {
                 .toList();
     }
 
-    /** Says in one sentence, for the log, why a start failed and what to do about it. */
+    /** Returns a one-sentence log message that explains why startup failed and what to do about it. */
     static String describe(Throwable failure) {
         if (failure instanceof ListenException rejected && rejected.takenPort().isPresent()) {
             int port = rejected.takenPort().getAsInt();

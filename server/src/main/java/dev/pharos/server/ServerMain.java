@@ -18,15 +18,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The server program {@code pharos}: reads its configuration, then runs a member until a signal stops it. */
+/** The entry point of the server: reads its configuration, then runs a member until a signal stops it. */
 public final class ServerMain {
-    private static final String NAME_CACHE_SECONDS = "2";
+    private static final String DNS_CACHE_SECONDS = "2";
     private static final String STANDARD_ERROR = "2";
 
     private ServerMain() {}
 
     public static void main(String[] arguments) {
-        shortenNameCache();
+        shortenDnsCacheTtl();
         Map<String, String> environment = System.getenv();
         // Help, version and configuration errors go to the terminal; everything else goes to the log.
         ConfigReader.read(List.of(arguments), environment)
@@ -34,12 +34,12 @@ public final class ServerMain {
     }
 
     /**
-     * A member may return at another address, as in Kubernetes. The JVM would dial the old one for 30 seconds, and
-     * remember for 10 that the name was unknown in between.
+     * A member may restart at another IP address, as in Kubernetes. By default, the JVM caches the old address for 30
+     * seconds, and a failed lookup for 10 seconds.
      */
-    private static void shortenNameCache() {
-        Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
-        Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
+    private static void shortenDnsCacheTtl() {
+        Security.setProperty("networkaddress.cache.ttl", DNS_CACHE_SECONDS);
+        Security.setProperty("networkaddress.cache.negative.ttl", DNS_CACHE_SECONDS);
     }
 
     private record ConfigResultHandler(Map<String, String> environment, PrintStream out, PrintStream err)

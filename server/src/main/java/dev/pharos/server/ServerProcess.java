@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.CountDownLatch;
 
-/** Runs one member for the lifetime of the process, until a signal or a fatal failure ends it. */
+/** Runs one member for the lifetime of the process, until a signal or a fatal failure stops it. */
 final class ServerProcess {
     private static final int EXIT_FAILURE = 1;
 
@@ -26,7 +26,7 @@ final class ServerProcess {
         this.log = log;
     }
 
-    /** Runs the member. Never returns: the process ends by the signal, which its parent process can see. */
+    /** Runs the member. Never returns: a signal terminates the process, which its parent process can detect. */
     void run(Runnable onReady) {
         try {
             rejectUnsupportedOptions();
@@ -50,7 +50,8 @@ final class ServerProcess {
     private void rejectUnsupportedOptions() {
         List<String> unsupported = options.unsupported();
         if (!unsupported.isEmpty()) {
-            throw new ServerStartException(String.join(", ", unsupported) + " is not supported; use --initial-cluster, --discovery-srv or --discovery-token instead");
+            throw new ServerStartException(String.join(", ", unsupported)
+                    + " is not supported; use --initial-cluster, --discovery-srv or --discovery-token instead");
         }
     }
 
@@ -66,7 +67,8 @@ final class ServerProcess {
                 .write();
         Failpoint.Controller controller = ServiceLoader.load(Failpoint.Controller.class)
                 .findFirst()
-                .orElseThrow(() -> new ServerStartException("--enable-failpoints requires the pharos-failpoints jar," + " which is not included in the packages; start the server from a source tree, or remove the flag"));
+                .orElseThrow(() -> new ServerStartException("--enable-failpoints requires the pharos-failpoints jar,"
+                        + " which packages do not include; start from a source tree, or remove the flag"));
         try {
             controller.start(environment);
         } catch (IllegalArgumentException malformed) {
@@ -75,22 +77,22 @@ final class ServerProcess {
     }
 
     /**
-     * Ends the process after a fatal failure. The server hasn't acknowledged anything since the failure, so the next
-     * start recovers everything that it did acknowledge. The process ends even if logging fails too, for example
-     * because no class can be loaded without open files: a broken member must not keep running.
+     * Halts the process after a fatal failure. The server hasn't acknowledged anything since the failure, so the next
+     * start recovers everything that it did acknowledge. The process halts even if logging fails too, for example
+     * because no file descriptor is left to load a class: a broken member must not keep running.
      */
     private void onFailure(Throwable cause) {
-        boolean isEnding = false;
+        boolean isExiting = false;
         try {
             if (cause instanceof MemberRemovedException) {
                 exitAfterRemoval();
-                isEnding = true;
+                isExiting = true;
             } else {
                 log.fatal("the member cannot continue").with(cause).write();
                 log.close();
             }
         } finally {
-            if (!isEnding) {
+            if (!isExiting) {
                 Runtime.getRuntime().halt(EXIT_FAILURE);
             }
         }

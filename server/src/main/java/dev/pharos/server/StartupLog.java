@@ -49,7 +49,8 @@ final class StartupLog {
         if (options.member().forceNewCluster()) {
             log.warn("--force-new-cluster is set: removing all other members from the cluster; keep them stopped")
                     .write();
-            log.warn("--force-new-cluster may reuse revisions, so fencing tokens can decrease and watches can miss" + " changes; use `pharos cluster recover` to prevent this")
+            log.warn("--force-new-cluster may reuse revisions, so fencing tokens can decrease and watches can miss"
+                            + " changes; use `pharos cluster recover` to prevent this")
                     .write();
         }
         boolean hasData = dir.inspect() instanceof DataDirContent.Ours;
@@ -59,7 +60,7 @@ final class StartupLog {
                 .write();
     }
 
-    /** Returns the plain lines with which a start ends on a terminal. */
+    /** Returns the plain-text summary that is printed on a terminal after startup. */
     static String forTerminal(ServerOptions options) {
         List<ServerUrl> urls = options.member().urls().listenClient();
         String url = reachable(urls.get(0));

@@ -16,7 +16,7 @@ import dev.pharos.server.process.GrpcServiceSet.WaitingCalls;
 import dev.pharos.server.process.telemetry.RegistryMetricsRecorder;
 import java.util.List;
 
-/** What follows the changes of the log and of the store. It must exist before the first entry is applied. */
+/** The observers of changes to the log and the store. They must exist before the first entry is applied. */
 record StoreObservers(
         WaitingCalls waiting,
         TenantQuotas quotas,
@@ -35,7 +35,7 @@ record StoreObservers(
                 new CounterSequencer(() -> store.store().view()));
     }
 
-    /** Returns a listener that also tells these observers of each command. */
+    /** Returns a listener that also notifies these observers of each command. */
     ApplyListener after(ApplyListener first, long startRevision) {
         return first.andThen(deletions.observer(startRevision)).andThen(quotas::onApplied);
     }

@@ -1,4 +1,4 @@
-/** The server program: {@link KvServer} assembles a member, and {@link ServerMain} is the command line around it. */
+/** The server: {@link KvServer} assembles a member, and {@link ServerMain} is the command line around it. */
 @NullMarked
 package dev.pharos.server;
 

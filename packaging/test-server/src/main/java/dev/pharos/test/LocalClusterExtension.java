@@ -82,7 +82,8 @@ public final class LocalClusterExtension
     public LocalCluster cluster() {
         LocalCluster running = cluster;
         if (running == null) {
-            throw new IllegalStateException("the cluster is available only while its test class runs;" + " the @RegisterExtension field must be static");
+            throw new IllegalStateException("the cluster is available only while its test class runs;"
+                    + " the @RegisterExtension field must be static");
         }
         return running;
     }

@@ -35,7 +35,7 @@ public record ClusterDiscoveryOptions(
             Optional<String> caFile,
             String user,
             String password) {
-        /** Whether any flag asks for TLS. */
+        /** Whether any flag requires TLS. */
         public boolean requiresTls() {
             return !insecureTransport
                     || insecureSkipTlsVerify

@@ -50,7 +50,7 @@ final class CommandLineReader {
 
     /**
      * A hint for correcting the flag that caused an {@link InvalidOptionException}, as a line of text. Empty if the
-     * usage text says enough.
+     * usage text is sufficient.
      */
     String hint() {
         return hint;

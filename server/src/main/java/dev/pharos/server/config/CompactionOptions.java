@@ -6,7 +6,7 @@ import java.time.Duration;
 /**
  * Options of automatic compaction.
  *
- * @param autoMaintenance whether a member that is short of room helps itself
+ * @param autoMaintenance whether a member that is low on space compacts the store and rejects heavy writers
  */
 public record CompactionOptions(Retention retention, boolean autoMaintenance, int batchRevisions, Duration pause) {
     /** How much history automatic compaction keeps. */
@@ -14,8 +14,8 @@ public record CompactionOptions(Retention retention, boolean autoMaintenance, in
         /** Keeps all revisions: automatic compaction is off. */
         record Everything() implements Retention {}
 
-        /** Keeps as many revisions as there is room for, and those of the last {@code minimum} in any case. */
-        record WhatFits(Duration minimum) implements Retention {}
+        /** Keeps as many revisions as space allows, and at least the revisions of the last {@code minimum}. */
+        record SpaceBased(Duration minimum) implements Retention {}
 
         /** Keeps the revisions of the last {@code length}. */
         record Period(Duration length) implements Retention {}

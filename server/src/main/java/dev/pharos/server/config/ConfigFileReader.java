@@ -74,7 +74,7 @@ record ConfigFileReader(FlagTable table, OptionValues values) {
                     LoadSettings.builder().setAllowDuplicateKeys(true).build();
             return new Compose(settings).composeString(text);
         } catch (MarkedYamlEngineException e) {
-            // Its message quotes the line, and a password that begins with * would be named as an alias.
+            // The parser's message quotes the line, and would reveal a password that begins with * as an alias.
             throw new InvalidOptionException("error converting YAML to JSON: yaml: "
                     + e.getProblemMark()
                             .map(mark -> "line " + (mark.getLine() + 1) + ": ")
@@ -217,9 +217,9 @@ record ConfigFileReader(FlagTable table, OptionValues values) {
         }
 
         static InvalidOptionException mismatch(String found, String path, String type) {
-            // Go names the number only if the target is a number, too.
-            boolean wantsNumber = type.contains("int") || type.equals("time.Duration");
-            String shown = found.startsWith("number ") && !wantsNumber ? "number" : found;
+            // Go includes the number in the message only if the target type is numeric.
+            boolean expectsNumber = type.contains("int") || type.equals("time.Duration");
+            String shown = found.startsWith("number ") && !expectsNumber ? "number" : found;
             String target = path.isEmpty() ? "value" : "struct field configYAML." + path;
             return new InvalidOptionException("error unmarshaling JSON: while decoding JSON: json: cannot unmarshal "
                     + shown + " into Go " + target + " of type " + type);

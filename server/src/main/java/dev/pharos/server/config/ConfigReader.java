@@ -67,7 +67,7 @@ public final class ConfigReader {
 
     ConfigResult read(List<String> arguments, String platform) {
         requireSupportedPlatform(platform);
-        rejectOtherPrograms(arguments);
+        rejectProxyCommands(arguments);
         OptionValues onCommandLine = new OptionValues(table);
         CommandLineReader commandLine = new CommandLineReader(table, arguments, onCommandLine);
         try {
@@ -133,7 +133,7 @@ public final class ConfigReader {
         throw new ConfigExitException(new ConfigResult.Failure(1, "", log.entries()));
     }
 
-    private void rejectOtherPrograms(List<String> arguments) {
+    private void rejectProxyCommands(List<String> arguments) {
         if (!arguments.isEmpty() && Set.of("gateway", "grpc-proxy").contains(arguments.get(0))) {
             log.add(LogLevel.FATAL, "not a server command; run `pharos " + arguments.get(0) + "` instead");
             throw new ConfigExitException(new ConfigResult.Failure(1, "", log.entries()));
@@ -174,7 +174,7 @@ public final class ConfigReader {
         }
     }
 
-    /** Ends the parsing of options with a failure that is already described. */
+    /** Aborts the parsing of options with a failure that is already described. */
     static final class ConfigExitException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,7 @@ package dev.pharos.server.config;
 
 import java.util.List;
 
-/** The result of reading the configuration: what the program does next. */
+/** The result of reading the configuration: what the process does next. */
 public sealed interface ConfigResult {
     void accept(Handler handler);
 

@@ -37,14 +37,14 @@ final class EnvironmentReader {
         this.log = log;
     }
 
-    /** The value of an option in the environment, or an empty text. */
+    /** The value of an option in the environment, or an empty string. */
     String value(String flag) {
         String suffix = Flag.environmentSuffix(flag);
         String pharosValue = environment.getOrDefault(PHAROS + suffix, "");
         return pharosValue.isEmpty() ? environment.getOrDefault(ETCD + suffix, "") : pharosValue;
     }
 
-    /** Sets every option that has a variable. The values must hold only those of the command line so far. */
+    /** Sets every option that has a variable. {@code values} must contain only the command-line values. */
     void read(OptionValues values) {
         warnAboutVersion();
         Set<String> known = new HashSet<>(NOT_OPTIONS);
@@ -107,7 +107,7 @@ final class EnvironmentReader {
         environment.keySet().forEach(name -> {
             boolean hasPrefix = name.startsWith(ETCD) || name.startsWith(PHAROS);
             if (hasPrefix && !known.contains(name)) {
-                // Without its value, which may be a secret such as ETCD_ROOT_PASSWORD.
+                // Omit the value, which may be a secret such as ETCD_ROOT_PASSWORD.
                 log.warn("unrecognized environment variable", new LogField("environment-variable", name));
             }
         });

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The syntax of a flag's value, and the Go type that error messages about a configuration file name. */
+/** The syntax of a flag's value, and the Go type that appears in errors about a configuration file. */
 enum FlagType {
     TEXT("string"),
     BOOL("bool"),
@@ -70,7 +70,7 @@ enum FlagType {
             case FALLBACK -> checkOneOf(value, "exit", "proxy");
             case GATES -> FeatureGates.parse(value);
             case TEXT, NAMES, LIST, IGNORED -> {
-                // Any text is valid.
+                // Any string is valid.
             }
         }
     }
@@ -81,7 +81,7 @@ enum FlagType {
         for (String each : value.isEmpty() ? new String[0] : value.split(",", -1)) {
             String origin = each.strip().toLowerCase(Locale.ROOT);
             if (!origin.matches("\\*|[a-z][a-z0-9+.-]*://[^/?#@*\\s]+")) {
-                // etcd's message comes first.
+                // If etcd rejects the value too, use etcd's error message.
                 parseUrls(each);
                 throw new InvalidOptionException(
                         "\"" + each + "\" is not a valid origin; use the form https://example.org, without a path");

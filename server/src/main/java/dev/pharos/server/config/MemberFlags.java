@@ -45,7 +45,11 @@ final class MemberFlags {
                 flag("election-timeout", UINT, "1000", "Milliseconds without a leader until an election starts."),
                 flag("initial-election-tick-advance", BOOL, "true", "Accepted for compatibility; has no effect."),
                 flag("pre-vote", BOOL, "true", "Start an election only if a quorum would vote for this member."),
-                flag("snapshot-count", UINT64, "10000", "Number of applied entries between snapshots. Pharos treats the value 10000 as 100000."),
+                flag(
+                        "snapshot-count",
+                        UINT64,
+                        "10000",
+                        "Number of applied entries between snapshots. Pharos treats the value 10000 as 100000."),
                 flag("snapshot-catchup-entries", UINT64, "5000", "Raft log entries to keep after a snapshot."),
                 flag("max-wals", UINT, "5", "Number of old WAL files to keep for lagging members; 0 keeps all."),
                 flag("raft-read-timeout", DURATION, "5s", "Read timeout of peer connections; at least 5s.")
@@ -76,7 +80,11 @@ final class MemberFlags {
                 flag("auto-join", BOOL, "false", "Join the running cluster if the data directory is empty."),
                 flag("strict-reconfig-check", BOOL, "true", "Reject membership changes that risk quorum loss."),
                 flag("max-learners", INT, "1", "Maximum number of learners (non-voting members) in the cluster."),
-                flag("force-new-cluster", BOOL, "false", "Remove all other members from the cluster, and continue with this member's data."),
+                flag(
+                        "force-new-cluster",
+                        BOOL,
+                        "false",
+                        "Remove all other members from the cluster, and continue with this member's data."),
                 flag("discovery-srv", TEXT, "", "DNS domain whose SRV records list the initial members."),
                 flag("discovery-srv-name", TEXT, "", "Suffix of the service name in the SRV records."),
                 flag("discovery-fallback", FALLBACK, "exit", "Action if discovery fails. Only exit is supported.")
@@ -86,7 +94,8 @@ final class MemberFlags {
 
     static List<Flag> discovery() {
         return List.of(
-                flag("discovery-token", TEXT, "", "Token that identifies the new cluster.").withFileKey("discovery-config.token"),
+                flag("discovery-token", TEXT, "", "Token that identifies the new cluster.")
+                        .withFileKey("discovery-config.token"),
                 flag("discovery-endpoints", LIST, "", "Endpoints of the cluster used for discovery.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "endpoints"),
                 flag("discovery-dial-timeout", DURATION, "2s", "Has no effect; see --discovery-request-timeout.")
@@ -101,14 +110,16 @@ final class MemberFlags {
                         .withFileKey(DISCOVERY_CLIENT_KEY + "secure.insecure-transport"),
                 flag("discovery-insecure-skip-tls-verify", BOOL, "false", "Do not verify server certificates.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "secure.insecure-skip-tls-verify"),
-                flag("discovery-cert", TEXT, "", "Client certificate file for discovery.").withFileKey(DISCOVERY_CLIENT_KEY + "secure.cert"),
+                flag("discovery-cert", TEXT, "", "Client certificate file for discovery.")
+                        .withFileKey(DISCOVERY_CLIENT_KEY + "secure.cert"),
                 flag("discovery-key", TEXT, "", "Private key file for --discovery-cert.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "secure.key"),
                 flag("discovery-cacert", TEXT, "", "CA file for verifying the discovery endpoints.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "secure.cacert"),
                 flag("discovery-user", TEXT, "", "User to log in as: user or user:password.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "auth.username"),
-                flag("discovery-password", TEXT, "", "Password of --discovery-user.").withFileKey(DISCOVERY_CLIENT_KEY + "auth.password"),
+                flag("discovery-password", TEXT, "", "Password of --discovery-user.")
+                        .withFileKey(DISCOVERY_CLIENT_KEY + "auth.password"),
                 flag("discovery-password-file", TEXT, "", "File whose first line is the password.")
                         .withFileKey(DISCOVERY_CLIENT_KEY + "auth.password-file"));
     }

@@ -99,7 +99,7 @@ record OptionValidator(OptionValues values) {
             return IPV4.matcher(host).matches();
         }
         try {
-            // In brackets it is either a literal or an error, so no name is looked up.
+            // A host in brackets is parsed as an IPv6 literal, so there is no DNS lookup.
             return host.indexOf('%') < 0 && InetAddress.getByName("[" + host + "]") != null;
         } catch (UnknownHostException e) {
             return false;
@@ -148,7 +148,8 @@ record OptionValidator(OptionValues values) {
                 "unknown auto-compaction-mode " + GoStrings.quote(mode));
         rejectIf(
                 values.duration("auto-compaction-min-retention").toSeconds() < 1,
-                "--auto-compaction-min-retention must be at least 1s; to disable automatic compaction, use --auto-maintenance=false");
+                "--auto-compaction-min-retention must be at least 1s; to disable automatic compaction,"
+                        + " use --auto-maintenance=false");
     }
 
     private void checkGates() {
@@ -189,7 +190,7 @@ record OptionValidator(OptionValues values) {
                         && values.intValue("self-signed-cert-validity") == 0,
                 "--self-signed-cert-validity must be at least 1 (year)");
         if (isAnySecure("listen-client-urls", "listen-client-http-urls", "listen-metrics-urls")) {
-            requireAuthority("trusted-ca-file", "client-cert-auth", "client-crl-file", "client-cert-allowed-hostname");
+            requireCaFile("trusted-ca-file", "client-cert-auth", "client-crl-file", "client-cert-allowed-hostname");
         }
     }
 
@@ -203,13 +204,13 @@ record OptionValidator(OptionValues values) {
                 "an https peer URL requires --peer-cert-file and --peer-key-file, or --peer-auto-tls");
         rejectIf(
                 !hasCertificate && values.hasText("peer-trusted-ca-file"),
-                "--peer-auto-tls generates self-signed certificates, which no CA can verify; set --peer-cert-file and --peer-key-file,"
-                        + " or remove --peer-trusted-ca-file");
+                "--peer-auto-tls generates self-signed certificates, which no CA can verify;"
+                        + " set --peer-cert-file and --peer-key-file, or remove --peer-trusted-ca-file");
         rejectIf(
                 !values.names("peer-cert-allowed-cn").isEmpty()
                         && !values.names("peer-cert-allowed-hostname").isEmpty(),
                 "--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive");
-        requireAuthority(
+        requireCaFile(
                 "peer-trusted-ca-file",
                 "peer-client-cert-auth",
                 "peer-crl-file",
@@ -218,7 +219,7 @@ record OptionValidator(OptionValues values) {
     }
 
     /** Without a CA file, etcd accepts the certificates of all public CAs, or silently checks nothing. */
-    private void requireAuthority(String caFlag, String authFlag, String... restrictions) {
+    private void requireCaFile(String caFlag, String authFlag, String... restrictions) {
         if (!values.hasText(caFlag)) {
             String advice = " requires --" + caFlag + ", which specifies the CA for verifying certificates";
             rejectIf(values.isTrue(authFlag), "--" + authFlag + advice);

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The explicit values of options, as text by flag name, and the defaults of all others. Owned by the thread that reads
- * the configuration.
+ * The explicit values of options, as strings by flag name, and the defaults of all other options. Owned by the thread
+ * that reads the configuration.
  */
 final class OptionValues {
     private final FlagTable table;
-    private final Map<String, String> given = new LinkedHashMap<>();
+    private final Map<String, String> explicit = new LinkedHashMap<>();
 
     OptionValues(FlagTable table) {
         this.table = table;
@@ -28,25 +28,25 @@ final class OptionValues {
      */
     void set(String name, String value) {
         type(name).check(value);
-        given.put(name, value);
+        explicit.put(name, value);
     }
 
     /** Sets a value whose syntax is already checked, or is left to {@link OptionValidator}. */
     void setUnchecked(String name, String value) {
-        given.put(name, value);
+        explicit.put(name, value);
     }
 
     boolean isSet(String name) {
-        return given.containsKey(name);
+        return explicit.containsKey(name);
     }
 
     Map<String, String> explicitValues() {
-        return given;
+        return explicit;
     }
 
     String text(String name) {
         Flag flag = table.current().get(name);
-        return given.getOrDefault(name, flag == null ? "" : flag.defaultValue());
+        return explicit.getOrDefault(name, flag == null ? "" : flag.defaultValue());
     }
 
     boolean isTrue(String name) {

@@ -15,12 +15,12 @@ final class Passwords {
 
     private Passwords() {}
 
-    /** Hides everything from {@code ://}, or else from the colon, to the last {@code @} in each URL of a text. */
+    /** Hides everything from {@code ://}, or else from the colon, to the last {@code @} in each URL in a string. */
     static String hideInUrls(String text) {
         String safe = NEXT_URL.splitAsStream(text)
                 .map(item -> IN_URL.matcher(item).replaceAll("$1" + HIDDEN))
                 .collect(Collectors.joining());
-        // The parser of URLs takes a password for a port up to its first slash, and quotes that.
+        // The URL parser mistakes a password, up to its first slash, for a port, and quotes it in the error.
         return safe.equals(text) ? text : safe.replaceAll("invalid port \"\\S*\"", "invalid port");
     }
 

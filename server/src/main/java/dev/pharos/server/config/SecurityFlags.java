@@ -40,7 +40,8 @@ final class SecurityFlags {
         return List.of(
                 flag("peer-cert-file", TEXT, "", "Certificate file for connections between members.")
                         .withFileKey(PEER_KEY + "cert-file"),
-                flag("peer-key-file", TEXT, "", "Private key file for --peer-cert-file.").withFileKey(PEER_KEY + "key-file"),
+                flag("peer-key-file", TEXT, "", "Private key file for --peer-cert-file.")
+                        .withFileKey(PEER_KEY + "key-file"),
                 flag("peer-client-cert-file", TEXT, "", "Separate certificate file for outgoing connections.")
                         .withFileKey(PEER_KEY + "client-cert-file"),
                 flag("peer-client-key-file", TEXT, "", "Private key file for --peer-client-cert-file.")

@@ -76,7 +76,7 @@ public record SecurityOptions(
     /**
      * The kind of authentication tokens: {@code simple} or {@code jwt}.
      *
-     * @param settings for {@code jwt}: sign-method, pub-key, priv-key and ttl, as far as given
+     * @param settings for {@code jwt}: sign-method, pub-key, priv-key and ttl, if set
      */
     public record TokenOptions(String kind, Map<String, String> settings) {
         private static final String INVALID = "auth: invalid auth options";
@@ -100,7 +100,7 @@ public record SecurityOptions(
                     throw new InvalidOptionException(INVALID);
                 }
             }
-            // For etcd, an empty text turns tokens off, which makes authentication useless.
+            // In etcd, an empty string disables tokens, which makes authentication useless.
             if (!Set.of("simple", "jwt", "").contains(kind)) {
                 throw new InvalidOptionException(INVALID);
             }

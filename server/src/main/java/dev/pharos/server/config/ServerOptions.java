@@ -59,7 +59,7 @@ public record ServerOptions(
      *
      * @param initialCluster the first members as {@code name=url,...}; empty when discovery finds them.
      *     {@link InitialCluster#parse} reads it; it need not be valid when the member already has data
-     * @param autoJoin whether a member without data adds itself to the cluster if that is running
+     * @param autoJoin whether a member without data adds itself to the running cluster
      */
     public record BootstrapOptions(
             String initialCluster,
@@ -134,7 +134,7 @@ public record ServerOptions(
     /**
      * Options of the store and the write-ahead log.
      *
-     * @param quotaBytes size at which writes are refused; empty for no limit
+     * @param quotaBytes size at which writes are rejected; empty for no limit
      * @param maxLogFiles how many log files to keep that a restart no longer needs, at least 1
      * @param corruptCheckInterval time between comparisons of the members' data; zero turns them off
      */
@@ -169,13 +169,13 @@ public record ServerOptions(
     /**
      * Options of the HTTP server.
      *
-     * @param corsOrigins other sites whose pages may call; {@code *} allows all
+     * @param corsOrigins origins that may send cross-origin requests; {@code *} allows all
      * @param hostWhitelist the only host names that plaintext requests may use; {@code *} allows all; may be empty
      * @param jsonGateway whether to serve the JSON gateway under {@code /v3/}
      * @param v2Api whether to serve etcd's v2 API under {@code /v2/}
      * @param console whether to serve the web console under {@code /ui/}, and discovery for Prometheus
      * @param metrics which metrics to record: the flag {@code --metrics}
-     * @param registries those whose services have metrics
+     * @param registries the registries whose services are exported as metrics
      */
     public record HttpOptions(
             List<String> corsOrigins,

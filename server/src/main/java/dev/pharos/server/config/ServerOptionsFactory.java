@@ -168,7 +168,9 @@ record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, 
         if (interval.compareTo(MIN_PROGRESS_INTERVAL) >= 0) {
             return interval;
         }
-        log.warn("--watch-progress-notify-interval is too short; using the minimum", new LogField("minimum", MIN_PROGRESS_INTERVAL));
+        log.warn(
+                "--watch-progress-notify-interval is too short; using the minimum",
+                new LogField("minimum", MIN_PROGRESS_INTERVAL));
         return MIN_PROGRESS_INTERVAL;
     }
 
@@ -181,8 +183,8 @@ record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, 
                 values.isTrue("enable-console"),
                 values.text("metrics").equals("extensive") ? MetricsDetail.EXTENSIVE : MetricsDetail.BASIC,
                 values.names("metrics-registry-folders").stream()
-                        .map(folder -> folder.replaceFirst("/+$", ""))
-                        .filter(folder -> !folder.isEmpty())
+                        .map(prefix -> prefix.replaceFirst("/+$", ""))
+                        .filter(prefix -> !prefix.isEmpty())
                         .distinct()
                         .map(DiscoveryKeys::new)
                         .toList());
@@ -197,7 +199,7 @@ record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, 
                         values.isSet("auto-compaction-retention")
                                 ? CompactionOptions.retention(
                                         values.text("auto-compaction-mode"), values.text("auto-compaction-retention"))
-                                : new CompactionOptions.Retention.WhatFits(
+                                : new CompactionOptions.Retention.SpaceBased(
                                         values.duration("auto-compaction-min-retention")),
                         values.isTrue("auto-maintenance"),
                         positive(values.intValue("compaction-batch-limit"), 1000),

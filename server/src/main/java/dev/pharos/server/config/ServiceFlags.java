@@ -47,11 +47,7 @@ final class ServiceFlags {
                         ORIGINS,
                         "",
                         "Origins allowed to send cross-origin requests, such as https://example.org; * allows all."),
-                flag(
-                        "host-whitelist",
-                        NAMES,
-                        "",
-                        "Host names that HTTP requests without TLS may use; * allows all."),
+                flag("host-whitelist", NAMES, "", "Host names that HTTP requests without TLS may use; * allows all."),
                 flag("enable-grpc-gateway", BOOL, "true", "Serve the v3 API as JSON over HTTP under /v3/."),
                 flag("enable-v2", BOOL, "true", "Serve etcd's v2 API under /v2/."),
                 flag("enable-console", BOOL, "true", "Serve the web console (/ui/) and /sd/prometheus."));
@@ -69,7 +65,8 @@ final class ServiceFlags {
                         "auto-compaction-retention",
                         TEXT,
                         "0",
-                        "History to keep: a duration or hours in periodic mode, or a count in revision mode; 0 keeps all. If the flag is not set, the member compacts when space is low."),
+                        "History to keep: a duration or hours in periodic mode, or a count in revision mode;"
+                                + " 0 keeps all. If the flag is not set, the member compacts when space is low."),
                 flag(
                         "auto-compaction-min-retention",
                         DURATION,
@@ -79,7 +76,8 @@ final class ServiceFlags {
                         "auto-maintenance",
                         BOOL,
                         "true",
-                        "When space is low, compact the history and reject the heaviest writers first. Clear the NOSPACE alarm when space is available again."),
+                        "When space is low, compact the history and reject the heaviest writers first."
+                                + " Clear the NOSPACE alarm when space is available again."),
                 flag("compaction-batch-limit", INT, "0", "Revisions removed per compaction batch; 0 means 1000."),
                 flag("compaction-sleep-interval", DURATION, "0s", "Pause between compaction batches; 0 means 10ms."),
                 flag("unsafe-no-fsync", BOOL, "false", "Do not sync writes to disk. Data may be lost."),
@@ -88,7 +86,8 @@ final class ServiceFlags {
                         .withNoEffect(OTHER_ENGINE),
                 flag("backend-batch-limit", INT, "0", "Maximum number of operations between backend commits.")
                         .withNoEffect(OTHER_ENGINE),
-                flag("backend-bbolt-freelist-type", TEXT, "", "Freelist type of bbolt: array or map.").withNoEffect(OTHER_ENGINE),
+                flag("backend-bbolt-freelist-type", TEXT, "", "Freelist type of bbolt: array or map.")
+                        .withNoEffect(OTHER_ENGINE),
                 flag("bootstrap-defrag-threshold-megabytes", UINT, "0", "Threshold for defragmenting at startup.")
                         .withNoEffect("the store does not need defragmentation"),
                 flag("memory-mlock", BOOL, "false", "Lock the member's memory to prevent swapping.")

@@ -94,8 +94,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Starts the members in parallel, because none serves without a majority. If one can't start, the others are
-     * interrupted.
+     * Starts the members in parallel, because no member serves without a quorum. If a member can't start, the others
+     * are interrupted.
      */
     private static void startAll(List<LocalServer> members) throws InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(members.size());

@@ -95,18 +95,18 @@ public final class ClientEndpoints {
     }
 
     /**
-     * Answers HTTP requests at the client URLs with the status 503 and a reason, until the result is closed. It does
-     * not speak gRPC, so that clients which balance over their endpoints keep avoiding this member.
-     * {@code pharos doctor} recognizes the response by its Retry-After header.
+     * Responds to HTTP requests at the client URLs with the status 503 and a reason, until the listener is closed. It
+     * does not serve gRPC, so that load-balancing clients keep avoiding this member. {@code pharos doctor} recognizes
+     * the response by its Retry-After header.
      */
-    public ListenerGroup openNotice(Supplier<String> reason) {
-        RequestHandler notice = exchange -> {
+    public ListenerGroup openStartupListener(Supplier<String> reason) {
+        RequestHandler unavailable = exchange -> {
             exchange.respond(CompleteHttpResponse.error(503, reason.get()).with("Retry-After", "1"));
             return ExchangeListener.IGNORING;
         };
         return start(
                 options.member().urls().listenClient(),
-                ListenerProtocols.httpOnly(pipeline -> HttpConnection.install(pipeline, notice, budget)),
+                ListenerProtocols.httpOnly(pipeline -> HttpConnection.install(pipeline, unavailable, budget)),
                 connectionLimits.monitoring());
     }
 

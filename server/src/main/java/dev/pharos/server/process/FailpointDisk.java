@@ -45,7 +45,7 @@ public abstract class FailpointDisk implements Disk {
         };
     }
 
-    /** The directory of Raft's snapshot records, which only say where the log begins. */
+    /** The directory of Raft's snapshot records, which only record where the log begins. */
     public static Disk snapshots(Path directory) {
         return new SnapshotRecordDisk(directory);
     }

@@ -139,7 +139,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         this.turns = waiting.turns();
         this.store = store;
         this.cluster = new ClusterOperations(
-                member, gate, strictness(options), context.reachability(), leaderForwarder, Clock.systemUTC());
+                member, gate, reconfigurationMode(options), context.reachability(), leaderForwarder, Clock.systemUTC());
         DowngradeOperations downgrades = new DowngradeOperations(member, gate);
         this.peerApi = createPeerApi(member, maintenance, downgrades);
         this.followers = startFollowers(kv, leases, hub, context);
@@ -224,7 +224,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 member.status().term());
     }
 
-    private static ReconfigurationMode strictness(ServerOptions options) {
+    private static ReconfigurationMode reconfigurationMode(ServerOptions options) {
         return options.bootstrap().strictReconfigCheck() ? ReconfigurationMode.STRICT : ReconfigurationMode.RELAXED;
     }
 
@@ -309,7 +309,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     }
 
     /**
-     * What the gRPC services of a member need beside its store: threads, memory, options, and access to the other
+     * What the gRPC services of a member need besides its store: threads, memory, options, and access to the other
      * members.
      */
     public record ServiceContext(
@@ -325,7 +325,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     /** Hashes and defragments the current backend, which changes when a snapshot is installed. Thread-safe. */
     private static final class BackendMaintenance implements StoreMaintenance {
         private final ActiveStore store;
-        private final AtomicReference<@Nullable CompletableFuture<Void>> rewriting = new AtomicReference<>();
+        private final AtomicReference<@Nullable CompletableFuture<Void>> defragmentation = new AtomicReference<>();
 
         BackendMaintenance(ActiveStore store) {
             this.store = store;
@@ -339,7 +339,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         @Override
         public CompletionStage<Void> defragment() {
             CompletableFuture<Void> own = new CompletableFuture<>();
-            CompletableFuture<Void> running = rewriting.compareAndExchange(null, own);
+            CompletableFuture<Void> running = defragmentation.compareAndExchange(null, own);
             if (running != null) {
                 return running;
             }
@@ -359,7 +359,7 @@ public final class GrpcServiceSet implements AutoCloseable {
             } catch (RuntimeException failure) {
                 store.failed(failure);
             } finally {
-                rewriting.set(null);
+                defragmentation.set(null);
                 done.complete(null);
             }
         }
@@ -378,7 +378,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                     () -> LeaseKeepAliveResponse.newBuilder().setID(lease).build());
         }
 
-        /** A leader of etcd doesn't know this request. */
+        /** An etcd leader does not support this request. */
         @Override
         public CompletionStage<List<Long>> renewAll(ClusterMember leader, List<Long> leases) {
             return ifNotFound(

@@ -47,36 +47,37 @@ import java.util.function.Supplier;
 
 /**
  * Calls this member's operations directly, for the lock and election services in the same process. Reads and events are
- * authorized when their result is there, writes when they are applied. Thread-safe.
+ * authorized when their result is available, writes when they are applied. Thread-safe.
  */
 final class InProcessKvClient implements LocalKvClient {
     private final KvOperations kv;
     private final LeaseOperations leases;
     private final WatchHub hub;
-    private final LockWaiters turns;
+    private final LockWaiters lockWaiters;
     private final Principal principal;
     private final Account memory;
     private final FairExecutor workers;
 
-    /** Creates a client for one call. The call may wait for longer than its token lives, so the user is fixed here. */
+    /** Creates a client for one call. The token may expire while the call waits, so the user is resolved now. */
     InProcessKvClient(
             KvOperations kv,
             LeaseOperations leases,
             WatchHub hub,
-            LockWaiters turns,
+            LockWaiters lockWaiters,
             Principal caller,
             Account memory,
             FairExecutor workers) {
         this.workers = workers;
         this.memory = memory;
-        this.principal = new Principal(fixUser(caller.caller(), kv.member().auth()), caller.tenant(), caller.origin());
+        this.principal =
+                new Principal(resolveUser(caller.caller(), kv.member().auth()), caller.tenant(), caller.origin());
         this.kv = kv;
         this.leases = leases;
         this.hub = hub;
-        this.turns = turns;
+        this.lockWaiters = lockWaiters;
     }
 
-    private static Caller fixUser(Caller credentials, AuthState state) {
+    private static Caller resolveUser(Caller credentials, AuthState state) {
         try {
             String user = credentials.identify(state).user();
             return user.isEmpty() ? credentials : Caller.named(user);
@@ -119,7 +120,7 @@ final class InProcessKvClient implements LocalKvClient {
                 principal, LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build()));
     }
 
-    /** Runs an operation. An error that it throws reaches the caller like one that it completes with. */
+    /** Runs an operation. An exception that the operation throws is returned as a failed future. */
     private static <T> CompletionStage<T> runAsync(Supplier<CompletionStage<T>> operation) {
         try {
             return operation.get();
@@ -130,7 +131,7 @@ final class InProcessKvClient implements LocalKvClient {
 
     @Override
     public CompletableFuture<ResponseHeader> awaitTurn(LockWaiters.Contender contender, Freshness freshness) {
-        CompletableFuture<Long> turn = turns.await(kv, contender, freshness, memory.tenant(), workers);
+        CompletableFuture<Long> turn = lockWaiters.await(kv, contender, freshness, memory.tenant(), workers);
         CompletableFuture<ResponseHeader> authorized = turn.thenApply(revision -> {
             authorizer().require(Access.READ, contender.range());
             return kv.member().header(revision);

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Answers the health checks from the state of this member. Thread-safe.
+ * Evaluates the health checks from the state of this member. Thread-safe.
  *
  * @param timeout how long a write to the log or the store may take before the member counts as unhealthy
  */

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
  * Connects the peer network's snapshot transfer with the store that creates snapshots and the files that receive them.
  */
 public final class SnapshotTransferAdapter {
-    /** For the rest of the message, beside its data. */
+    /** Space for the fields of the message other than its data. */
     private static final int HEADER_OVERHEAD_BYTES = 4096;
 
     private SnapshotTransferAdapter() {}

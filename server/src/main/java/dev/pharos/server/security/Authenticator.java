@@ -39,7 +39,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out who a client is: logs users in, and reads the token or the certificate of each call. Thread-safe. */
+/** Authenticates clients: logs users in, and reads the token or the certificate of each call. Thread-safe. */
 public final class Authenticator implements AutoCloseable {
     /** Carries the client's address. The gateway always overwrites it; on other calls it must not be trusted. */
     public static final Metadata.Key<String> CLIENT_ADDRESS = header("pharos-client-address");
@@ -155,16 +155,16 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /**
-     * Returns whether a password has a hash, with the same cache and the same throttling as a login.
+     * Returns whether a password matches a hash, with the same cache and the same throttling as a login.
      *
      * @param hash empty if there is no such user
      */
     public CompletionStage<Boolean> checkPassword(String name, ByteString password, ByteString hash, String address) {
         var attempt = new PasswordVerifier.Attempt(address, name, PasswordHashes.truncate(password), hash);
         Account memory = reserveLogin(name, address);
-        return passwords.verify(attempt).whenComplete((isRight, failure) -> {
+        return passwords.verify(attempt).whenComplete((isCorrect, failure) -> {
             memory.close();
-            if (failure == null && !isRight) {
+            if (failure == null && !isCorrect) {
                 logFailure(attempt);
             }
         });
@@ -173,8 +173,8 @@ public final class Authenticator implements AutoCloseable {
     private CompletionStage<String> logIn(PasswordVerifier.Attempt attempt) {
         return passwords
                 .verify(attempt)
-                .thenCompose(isRight -> {
-                    if (!isRight) {
+                .thenCompose(isCorrect -> {
+                    if (!isCorrect) {
                         throw failed(attempt);
                     }
                     return tokens.issue(attempt.user(), member.auth());
@@ -226,12 +226,12 @@ public final class Authenticator implements AutoCloseable {
         return bcrypt(password).thenApply(hash -> Base64.getEncoder().encodeToString(hash.toByteArray()));
     }
 
-    /** Hashes as much of a new password as bcrypt takes. */
+    /** Hashes a new password, truncated to the length that bcrypt supports. */
     public CompletionStage<ByteString> bcrypt(ByteString password) {
         return passwords.hash(password);
     }
 
-    /** Learns of the logins on all members. Called on the apply thread. */
+    /** Observes the logins on all members. Called on the apply thread. */
     public void onApplied(InternalRaftRequest request, AppliedResult result) {
         if (!result.isRejected()) {
             tokens.onApplied(request, result);

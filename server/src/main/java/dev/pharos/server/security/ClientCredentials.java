@@ -12,7 +12,7 @@ import io.grpc.Context;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** What the client of one call has presented, and from where. Immutable. */
+/** The credentials and the address of the client of one call. Immutable. */
 public final class ClientCredentials implements Caller {
     private static final Context.Key<Call> CURRENT = Context.key("credentials");
 

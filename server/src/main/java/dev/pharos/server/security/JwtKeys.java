@@ -54,8 +54,8 @@ record JwtKeys(String algorithm, Optional<Key> signingKey, List<Key> verifyingKe
                     "sign-method " + algorithm + " is unknown; use EdDSA, or ES, RS, PS or HS with 256, 384 or 512");
         }
         if (algorithm.startsWith("HS")) {
-            Path file =
-                    privateFile.orElseThrow(() -> new IllegalArgumentException("set priv-key to the file with the secret"));
+            Path file = privateFile.orElseThrow(
+                    () -> new IllegalArgumentException("set priv-key to the file with the secret"));
             Key secret = new SecretKeySpec(PemFiles.read(file), "HmacSHA" + algorithm.substring(2));
             return new JwtKeys(algorithm, Optional.of(secret), List.of(secret));
         }
@@ -70,7 +70,8 @@ record JwtKeys(String algorithm, Optional<Key> signingKey, List<Key> verifyingKe
         for (Key key : keys.verifyingKeys()) {
             // Also throws if the key is of another kind.
             if (keys.verifies(key, PROBE, new byte[64])) {
-                throw new IllegalArgumentException("this JDK accepts forged signatures (CVE-2022-21449); update the JDK");
+                throw new IllegalArgumentException(
+                        "this JDK accepts forged signatures (CVE-2022-21449); update the JDK");
             }
         }
         if (privateFile.isPresent() && !keys.verifies(PROBE, keys.sign(PROBE))) {
@@ -79,7 +80,7 @@ record JwtKeys(String algorithm, Optional<Key> signingKey, List<Key> verifyingKe
         return keys;
     }
 
-    /** Returns the key in a PEM block, if it has one of the wanted kind. */
+    /** Returns the key in a PEM block, or null if the block has no key of the requested kind. */
     private interface KeyReader {
         @Nullable
         Key read(Object block) throws IOException;

@@ -35,10 +35,10 @@ import java.util.zip.CRC32;
  * JSON web tokens (JWT) with etcd's claims: {@code username}, {@code revision} and {@code exp}. The options alone
  * decide on the algorithm and the keys; nothing in a token is parsed before its signature is verified.
  *
- * <p>The additional claim {@code credential} is a checksum of the user's salted password hash. It ends the token when
- * the password changes or the user is deleted, also for the calls that etcd accepts with an outdated revision. Tokens
- * that etcd or another issuer has signed do not have it. Members of etcd 3.4 have salted each password differently, so
- * the checksum only counts once the revision is outdated.
+ * <p>The additional claim {@code credential} is a checksum of the user's salted password hash. It invalidates the token
+ * when the password changes or the user is deleted, also for the calls that etcd accepts with an outdated revision.
+ * Tokens that etcd or another issuer has signed do not have it. Members of etcd 3.4 have salted each password
+ * differently, so the checksum is checked only once the revision is outdated.
  */
 final class JwtTokenProvider implements TokenProvider {
     private static final int MAX_CACHED_TOKENS = 10_000;
@@ -50,7 +50,7 @@ final class JwtTokenProvider implements TokenProvider {
     /** The keys with the tokens that they have signed and verified. New keys start with empty caches. */
     private record KeyRing(JwtKeys keys, Cache<Claims, String> signed, Cache<String, Claims> verified) {}
 
-    private final ReloadingFiles<KeyRing> ring;
+    private final ReloadingFiles<KeyRing> keyRing;
     private final Duration ttl;
     private final Clock clock;
 
@@ -66,13 +66,13 @@ final class JwtTokenProvider implements TokenProvider {
         String algorithm = settings.getOrDefault("sign-method", "");
         this.ttl = GoDuration.parse(settings.getOrDefault("ttl", "5m"));
         this.clock = clock;
-        this.ring = new ReloadingFiles<>(
+        this.keyRing = new ReloadingFiles<>(
                 Stream.concat(privateFile.stream(), publicFile.stream()).toList(),
                 () -> new KeyRing(JwtKeys.load(algorithm, privateFile, publicFile), newCache(), newCache()),
                 reason -> log.warn("cannot load the changed JWT keys; still using the previous keys")
                         .with("error", reason)
                         .write());
-        repeat(thread, ring::refresh, 1, 1, TimeUnit.SECONDS);
+        repeat(thread, keyRing::refresh, 1, 1, TimeUnit.SECONDS);
     }
 
     private static <K, V> Cache<K, V> newCache() {
@@ -91,7 +91,7 @@ final class JwtTokenProvider implements TokenProvider {
                 OptionalLong.of(credentialOf(user, state)));
         return CompletableFuture.supplyAsync(
                 () -> {
-                    KeyRing current = ring.refresh();
+                    KeyRing current = keyRing.refresh();
                     return current.signed().get(claims, same -> sign(claims, current.keys()));
                 },
                 thread);
@@ -122,7 +122,7 @@ final class JwtTokenProvider implements TokenProvider {
 
     @Override
     public Optional<AuthInfo> verify(String token, AuthState state) {
-        KeyRing current = ring.latest();
+        KeyRing current = keyRing.latest();
         Optional<Claims> claims = Optional.ofNullable(current.verified().getIfPresent(token));
         if (claims.isEmpty()) {
             claims = parse(token, current.keys());

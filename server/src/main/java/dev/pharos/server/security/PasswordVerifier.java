@@ -29,14 +29,14 @@ import java.util.function.Supplier;
 /**
  * Checks and hashes passwords on a few threads of its own. Thread-safe.
  *
- * <p>When thousands of clients log in at once, bcrypt runs once per password: equal attempts share one check, and a
- * right password is remembered for some minutes. What is remembered is an HMAC with a random key of this process.
- * Guesses are throttled before that cache, which would otherwise answer them at full speed.
+ * <p>When thousands of clients log in at once, bcrypt runs once per password: identical attempts share one check, and a
+ * correct password is cached for a few minutes. The cache holds an HMAC with a random key of this process. Attempts are
+ * throttled before the cache lookup, which would otherwise allow guessing at full speed.
  */
 final class PasswordVerifier implements AutoCloseable {
     private static final int MAX_WAITING = 256;
-    private static final int MAX_REMEMBERED = 10_000;
-    private static final Duration REMEMBERED_FOR = Duration.ofMinutes(10);
+    private static final int MAX_CACHED = 10_000;
+    private static final Duration CACHE_TTL = Duration.ofMinutes(10);
 
     /**
      * One attempt to log in.
@@ -48,7 +48,7 @@ final class PasswordVerifier implements AutoCloseable {
     private final int cost;
     private final ExecutorService threads;
 
-    /** Apart from the logins, so that guesses can't keep an administrator from changing a password. */
+    /** Separate from the login threads, so that guesses can't prevent an administrator from changing a password. */
     private final ExecutorService newPasswordThread = startThreads(1);
 
     private final HashFunction hmac;
@@ -57,8 +57,8 @@ final class PasswordVerifier implements AutoCloseable {
     private final Map<String, CompletableFuture<Boolean>> attempts = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Boolean>> checks = new ConcurrentHashMap<>();
     private final Cache<String, Boolean> verified = Caffeine.newBuilder()
-            .maximumSize(MAX_REMEMBERED)
-            .expireAfterWrite(REMEMBERED_FOR)
+            .maximumSize(MAX_CACHED)
+            .expireAfterWrite(CACHE_TTL)
             .executor(Runnable::run)
             .build();
 
@@ -90,7 +90,7 @@ final class PasswordVerifier implements AutoCloseable {
         return CompletableFuture.supplyAsync(() -> PasswordHashes.hash(password, cost), newPasswordThread);
     }
 
-    /** Returns whether the password is right. Fails if the source has guessed too often, or too many checks wait. */
+    /** Returns whether the password is correct. Fails after too many failed attempts, or if the queue is full. */
     CompletionStage<Boolean> verify(Attempt attempt) {
         HashCode user = hmac.hashString(attempt.user(), UTF_8);
         String secret = hmac.newHasher()
@@ -117,8 +117,8 @@ final class PasswordVerifier implements AutoCloseable {
                 : CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Runnable::run);
         return CompletableFuture.supplyAsync(check, turn)
                 .thenCompose(result -> result)
-                .whenComplete((isRight, notChecked) -> {
-                    if (notChecked != null || isRight) {
+                .whenComplete((isCorrect, notChecked) -> {
+                    if (notChecked != null || isCorrect) {
                         throttle.refund(source);
                     }
                 });
@@ -139,21 +139,21 @@ final class PasswordVerifier implements AutoCloseable {
             PasswordHashes.hash(attempt.password(), cost);
             return false;
         }
-        boolean isRight = PasswordHashes.matches(attempt.password(), attempt.hash());
-        if (isRight) {
+        boolean isCorrect = PasswordHashes.matches(attempt.password(), attempt.hash());
+        if (isCorrect) {
             verified.put(secret, true);
         }
-        return isRight;
+        return isCorrect;
     }
 
-    /** Starts the work, unless the same is in progress already. */
+    /** Starts the work, unless work with the same key is already in progress. */
     private static CompletionStage<Boolean> shared(
             Map<String, CompletableFuture<Boolean>> running, String key, Supplier<CompletionStage<Boolean>> work) {
         CompletableFuture<Boolean> start = new CompletableFuture<>();
         CompletableFuture<Boolean> result = running.computeIfAbsent(
                 key,
                 absent -> start.thenCompose(started -> work.get())
-                        .whenComplete((isRight, failure) -> running.remove(key)));
+                        .whenComplete((isCorrect, failure) -> running.remove(key)));
         start.complete(true);
         return result;
     }

@@ -25,7 +25,7 @@ final class SimpleTokenProvider implements TokenProvider {
 
     private static final int TOKEN_BYTES = 256;
 
-    /** A token ends with the password that it was issued for, also if a snapshot brings the change. */
+    /** A token becomes invalid when the user's password changes, even if the change arrives in a snapshot. */
     private record Owner(String user, ByteString passwordHash) {}
 
     private final MemberContext member;
@@ -64,7 +64,7 @@ final class SimpleTokenProvider implements TokenProvider {
 
     @Override
     public void onApplied(InternalRaftRequest request, AppliedResult result) {
-        // A member of etcd that issues JWTs logs its logins without letters, and anyone could guess the index.
+        // An etcd member that issues JWTs logs its logins without random letters, and the index is guessable.
         if (request.hasAuthenticate()
                 && !request.getAuthenticate().getSimpleToken().isEmpty()) {
             String user = request.getAuthenticate().getName().intern();

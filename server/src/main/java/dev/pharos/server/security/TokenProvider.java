@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Issues and verifies auth tokens of one kind. Thread-safe; nothing blocks. */
 interface TokenProvider extends AutoCloseable {
-    /** Issues a token for a user whose password is right in this state. */
+    /** Issues a token for a user whose password is correct in this state. */
     CompletionStage<String> issue(String user, AuthState state);
 
     /** Returns the owner of a token; empty if it is invalid or has expired. */

@@ -22,7 +22,7 @@ sealed interface FailpointAction {
         }
     }
 
-    /** Ends the process immediately with exit code 2, like a panic in Go. No shutdown hook runs. */
+    /** Halts the process immediately with exit code 2, like a panic in Go. No shutdown hook runs. */
     record Panic(Optional<String> text) implements FailpointAction {
         private static final int EXIT_CODE = 2;
         private static final int MAX_WRITE_MILLIS = 100;
@@ -33,7 +33,7 @@ sealed interface FailpointAction {
             writer.setDaemon(true);
             writer.start();
             try {
-                // Limits the wait, because nobody may be reading standard error.
+                // Limits the wait, because standard error may have no reader.
                 writer.join(MAX_WRITE_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -47,7 +47,7 @@ sealed interface FailpointAction {
             try (FileOutputStream standardError = new FileOutputStream(FileDescriptor.err)) {
                 standardError.write(line.getBytes(StandardCharsets.UTF_8));
             } catch (IOException e) {
-                // Nobody reads the message, and the process ends anyway.
+                // The message cannot be written, and the process halts anyway.
                 return;
             }
         }

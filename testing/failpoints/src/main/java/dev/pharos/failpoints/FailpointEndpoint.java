@@ -67,12 +67,12 @@ public final class FailpointEndpoint implements AutoCloseable {
 
     private static void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
-            HttpAnswer answer = handle(exchange);
-            byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
-            if (answer.status() == 405) {
+            HttpResponse response = handle(exchange);
+            byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
+            if (response.status() == 405) {
                 exchange.getResponseHeaders().set("Allow", "DELETE, GET, PUT");
             }
-            exchange.sendResponseHeaders(answer.status(), body.length == 0 ? -1 : body.length);
+            exchange.sendResponseHeaders(response.status(), body.length == 0 ? -1 : body.length);
             if (body.length > 0) {
                 try (OutputStream out = exchange.getResponseBody()) {
                     out.write(body);
@@ -81,38 +81,38 @@ public final class FailpointEndpoint implements AutoCloseable {
         }
     }
 
-    private static HttpAnswer handle(HttpExchange exchange) throws IOException {
+    private static HttpResponse handle(HttpExchange exchange) throws IOException {
         String method = exchange.getRequestMethod();
         String name = exchange.getRequestURI().getPath().substring(1);
         if (name.isEmpty() && method.equals("GET")) {
-            return new HttpAnswer(200, list());
+            return new HttpResponse(200, list());
         }
         Optional<Failpoint> point = Failpoint.find(name);
         if (point.isEmpty()) {
-            return new HttpAnswer(404, "unknown failpoint '" + name + "'; GET / lists all failpoints\n");
+            return new HttpResponse(404, "unknown failpoint '" + name + "'; GET / lists all failpoints\n");
         }
         return switch (method) {
-            case "GET" -> new HttpAnswer(200, Gofail.term(point.get()) + "\n");
+            case "GET" -> new HttpResponse(200, Gofail.term(point.get()) + "\n");
             case "PUT" -> enable(point.get(), exchange.getRequestBody());
             case "DELETE" -> {
                 point.get().disable();
-                yield new HttpAnswer(204, "");
+                yield new HttpResponse(204, "");
             }
-            default -> new HttpAnswer(405, "Method not allowed\n");
+            default -> new HttpResponse(405, "Method not allowed\n");
         };
     }
 
-    private static HttpAnswer enable(Failpoint point, InputStream body) throws IOException {
+    private static HttpResponse enable(Failpoint point, InputStream body) throws IOException {
         byte[] term = body.readNBytes(MAX_TERM_BYTES + 1);
         if (term.length > MAX_TERM_BYTES) {
-            return new HttpAnswer(400, "the term is longer than " + MAX_TERM_BYTES + " bytes\n");
+            return new HttpResponse(400, "the term is longer than " + MAX_TERM_BYTES + " bytes\n");
         }
         try {
             Gofail.enable(point, new String(term, StandardCharsets.UTF_8));
         } catch (InvalidFailpointTermException e) {
-            return new HttpAnswer(400, e.getMessage() + "\n");
+            return new HttpResponse(400, e.getMessage() + "\n");
         }
-        return new HttpAnswer(204, "");
+        return new HttpResponse(204, "");
     }
 
     private static String list() {
@@ -122,5 +122,5 @@ public final class FailpointEndpoint implements AutoCloseable {
                 .collect(Collectors.joining());
     }
 
-    private record HttpAnswer(int status, String body) {}
+    private record HttpResponse(int status, String body) {}
 }

@@ -44,16 +44,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * {@code --auto-join}: a member without data does what an operator would, through the client API of the others.
+ * {@code --auto-join}: a member without data adds itself as an operator would, through the cluster's client API.
  *
  * <pre>
  *   the cluster has no member with these peer URLs  ->  add a learner
- *   it has one that has run                         ->  remove it: its log and its votes are lost
- *   it has one that has never run                   ->  start as that member, and ask for a vote when caught up
+ *   such a member exists and has run                ->  remove it: its log and its votes are lost
+ *   such a member exists and has never run          ->  start as that member, and request promotion when caught up
  * </pre>
  *
- * <p>Each step begins with a new look at the cluster, so an interrupted join continues at the next start. The cluster
- * itself refuses changes that would cost its quorum. Used by one thread.
+ * <p>Each step fetches the membership again, so an interrupted join continues at the next start. The cluster
+ * itself rejects changes that would cause a loss of quorum. Used by one thread.
  */
 public final class AutoJoin {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -65,7 +65,7 @@ public final class AutoJoin {
     private final PeerClient peers;
     private final Set<String> peerUrls;
     private int attempts;
-    private String obstacle = "";
+    private String waitReason = "";
 
     AutoJoin(ServerOptions options, BootstrapSources sources) {
         this.options = options;
@@ -77,21 +77,22 @@ public final class AutoJoin {
     }
 
     /** @param founder how this member would found the cluster; empty if it must not */
-    Bootstrap enter(ClusterJoin join, Optional<Bootstrap> founder) throws InterruptedException {
+    Bootstrap joinOrFound(ClusterJoin join, Optional<Bootstrap> founder) throws InterruptedException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        // A cluster that has answered once exists, even if it is silent later.
+        // A cluster that has responded once exists, even if it stops responding later.
         boolean isRunning = false;
         while (System.nanoTime() - deadline < 0) {
             Optional<RemoteCluster> remote = join.fetchRemoteCluster();
             if (founder.isPresent()
                     && remote.map(view -> awaitsFounder(view, founder.get())).orElse(!isRunning)) {
-                log.info("auto-join: creating a new cluster, because --initial-cluster-state is new and no" + " running cluster responds")
+                log.info("auto-join: creating a new cluster, because --initial-cluster-state is new and no"
+                                + " running cluster responds")
                         .write();
                 return founder.get();
             }
             isRunning |= remote.isPresent();
             if (remote.isEmpty()) {
-                report("no other member responds at its peer URL; the initial cluster is "
+                logWaitReason("no other member responds at its peer URL; the initial cluster is "
                         + options.bootstrap().initialCluster());
             } else if (ownsPeerUrls(remote.get()) && isVersionChecked(join, remote.get())) {
                 Optional<ClusterMember> self = callVoter(remote.get().members(), this::prepare)
@@ -104,21 +105,21 @@ public final class AutoJoin {
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }
         throw new ServerStartException(
-                "could not join the cluster within " + TIMEOUT.toMinutes() + " minutes: " + obstacle);
+                "could not join the cluster within " + TIMEOUT.toMinutes() + " minutes: " + waitReason);
     }
 
-    /** Before anything is changed: a member that can't start must not be added, nor replace another. */
+    /** Runs before any change: a member that cannot start must not be added, or replace another member. */
     private boolean isVersionChecked(ClusterJoin join, RemoteCluster remote) throws InterruptedException {
         boolean isReported = join.checkVersion(remote.members().stream()
                 .filter(member -> !Set.copyOf(member.peerUrls()).equals(peerUrls))
                 .toList());
         if (!isReported) {
-            report("no member has reported the cluster version");
+            logWaitReason("no member has reported the cluster version");
         }
         return isReported;
     }
 
-    /** The other founders may have no quorum without this one, so they can't be asked through their client API. */
+    /** The other founders may have no quorum without this member, so their client API may be unavailable. */
     private static boolean awaitsFounder(RemoteCluster remote, Bootstrap founder) {
         return remote.clusterId() == founder.identity().clusterId()
                 && remote.member(founder.identity().memberId())
@@ -126,7 +127,7 @@ public final class AutoJoin {
                         .isPresent();
     }
 
-    /** With the URLs of another member, this one would remove it, or share its ID. */
+    /** If this member advertised the URLs of another member, it would remove that member or share its ID. */
     private boolean ownsPeerUrls(RemoteCluster remote) {
         boolean spansMachines = remote.members().stream()
                 .anyMatch(member -> member.peerUrls().stream().noneMatch(LOOPBACK_URL.asMatchPredicate()));
@@ -135,8 +136,8 @@ public final class AutoJoin {
                     + "; set --initial-advertise-peer-urls to an external address of this machine");
         }
         Optional<String> problem = PeerUrlProbe.findProblem(options.member().urls());
-        problem.ifPresent(reason ->
-                report("--initial-advertise-peer-urls must point to this member's --listen-peer-urls, but " + reason));
+        problem.ifPresent(reason -> logWaitReason(
+                "--initial-advertise-peer-urls must point to this member's --listen-peer-urls, but " + reason));
         return problem.isEmpty();
     }
 
@@ -179,9 +180,9 @@ public final class AutoJoin {
     }
 
     /**
-     * Starts to ask for this member's promotion, if it is a learner with {@code --auto-join}.
+     * Starts requesting this member's promotion, if it is a learner with {@code --auto-join}.
      *
-     * @return stops asking
+     * @return a task that stops the requests
      */
     public static Runnable startPromotion(
             ServerOptions options, BootstrapSources sources, long self, Supplier<ClusterState> cluster) {
@@ -201,9 +202,9 @@ public final class AutoJoin {
     private void promote(long self, Supplier<ClusterState> state) {
         try {
             while (isLearner(self, state.get())) {
-                // A learner catches up over connections that it opens itself, even if nobody can reach it.
-                if (answersAtPeerUrls()) {
-                    askForPromotion(self, state.get());
+                // A learner catches up over connections that it opens itself, even if it is unreachable.
+                if (isReachableAtPeerUrls()) {
+                    requestPromotion(self, state.get());
                 }
                 TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
             }
@@ -212,32 +213,32 @@ public final class AutoJoin {
         }
     }
 
-    /** Asks as the other members would. Unlike the probe before a join, this also checks the scheme and TLS. */
-    private boolean answersAtPeerUrls() throws InterruptedException {
+    /** Connects as the other members do. Unlike the probe before a join, this also checks the scheme and TLS. */
+    private boolean isReachableAtPeerUrls() throws InterruptedException {
         try {
             peers.members(List.copyOf(peerUrls)).get();
             return true;
         } catch (ExecutionException unreachable) {
-            report("this member remains a learner, because it is unreachable at its advertised peer URLs: "
+            logWaitReason("this member remains a learner, because it is unreachable at its advertised peer URLs: "
                     + CompletionCause.of(unreachable).getMessage());
             return false;
         }
     }
 
-    private void askForPromotion(long self, ClusterState state) {
+    private void requestPromotion(long self, ClusterState state) {
         MemberPromoteRequest request =
                 MemberPromoteRequest.newBuilder().setID(self).build();
         try {
             callVoter(state.members().values(), voter -> call(voter, cluster -> cluster.memberPromote(request)))
-                    .ifPresent(promoted ->
-                            log.info("auto-join: promoted this member to a voting member").write());
+                    .ifPresent(promoted -> log.info("auto-join: promoted this member to a voting member")
+                            .write());
         } catch (ClusterDiscoveryException rejected) {
             // Authentication may just have been enabled, or the password may be corrected in the cluster.
-            report(String.valueOf(rejected.getMessage()));
+            logWaitReason(String.valueOf(rejected.getMessage()));
         }
     }
 
-    /** Makes requests to one of the other voters, to each in turn. Empty if they failed and may be repeated. */
+    /** Sends requests to another voter, chosen round-robin. Returns empty if they failed and can be retried. */
     private <T> Optional<T> callVoter(Collection<ClusterMember> members, Function<EndpointConnection, T> requests) {
         List<String> endpoints = members.stream()
                 .filter(member ->
@@ -246,12 +247,12 @@ public final class AutoJoin {
                 .filter(url -> url.startsWith("http"))
                 .toList();
         if (endpoints.isEmpty()) {
-            report("no other member is serving clients yet");
+            logWaitReason("no other member is serving clients yet");
             return Optional.empty();
         }
         if (options.bootstrap().discovery().credentials().requiresTls()
                 && endpoints.stream().anyMatch(url -> url.startsWith("https:"))) {
-            // The connection would refuse the others.
+            // EndpointConnection would reject the plaintext URLs.
             endpoints =
                     endpoints.stream().filter(url -> url.startsWith("https:")).toList();
         }
@@ -260,7 +261,7 @@ public final class AutoJoin {
                 new EndpointConnection(endpoint, options.bootstrap().discovery())) {
             return Optional.of(requests.apply(voter));
         } catch (StatusRuntimeException failure) {
-            report(describe(failure, endpoint));
+            logWaitReason(describe(failure, endpoint));
             return Optional.empty();
         }
     }
@@ -279,9 +280,9 @@ public final class AutoJoin {
         return voter.call(ClusterGrpc::newBlockingStub, request);
     }
 
-    private void report(String reason) {
-        if (!reason.equals(obstacle)) {
-            obstacle = reason;
+    private void logWaitReason(String reason) {
+        if (!reason.equals(waitReason)) {
+            waitReason = reason;
             log.info("auto-join: waiting").with("reason", reason).write();
         }
     }
@@ -290,7 +291,7 @@ public final class AutoJoin {
      * Proves that the advertised peer URLs lead to this process, before the member has an ID or serves anything. It
      * listens at the peer addresses for a moment, and sends a random token to each advertised URL.
      *
-     * <p>An answer at a URL, or the lack of one, would prove nothing: the URL may be that of another member, which may
+     * <p>A response at a URL, or the lack of one, would prove nothing: the URL may be that of another member, which may
      * be running or stopped.
      */
     private static final class PeerUrlProbe {
@@ -298,8 +299,8 @@ public final class AutoJoin {
         private static final int ACCEPT_MILLIS = 20;
 
         /**
-         * Says which advertised URL doesn't lead here, and why; empty if all do. Blocks for some seconds at most per
-         * URL.
+         * Returns why an advertised URL does not reach this process; empty if all URLs do. Blocks for at most a few
+         * seconds per URL.
          *
          * @throws ServerStartException if this process can't listen at its peer addresses
          */
@@ -352,12 +353,12 @@ public final class AutoJoin {
             }
         }
 
-        /** Members that look for this one's former self connect, too. They try again later. */
+        /** Peers that try to reach the former member at these URLs also connect here. They retry later. */
         private static boolean receives(ServerSocket listener, byte[] token) {
             try (Socket accepted = listener.accept()) {
                 accepted.setSoTimeout((int) TIMEOUT.toMillis());
                 return Arrays.equals(accepted.getInputStream().readNBytes(token.length), token);
-            } catch (IOException nothing) {
+            } catch (IOException noConnection) {
                 return false;
             }
         }

@@ -30,7 +30,8 @@ import java.util.TreeMap;
 
 /**
  * The identity of this member and how it starts. An existing log determines the identity, and the initial-cluster
- * options no longer matter. Without a log the options decide; when joining a running cluster, its members do.
+ * options no longer matter. Without a log the options decide; when joining a running cluster, the members of that
+ * cluster decide.
  *
  * @param founders the first entries of a new cluster; empty if there is a log, and for a member that joins
  * @param members the peers to connect to until this member has applied the cluster's membership
@@ -45,8 +46,8 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
     /**
      * Returns the bootstrap for a member whose store is open. If an earlier first start was interrupted, the log only
      * identifies the member. Then a founder proposes the first entries again, which a log that has entries ignores, and
-     * a joining member asks again for the addresses of its peers. It starts without them if nobody answers, because the
-     * peers know its address.
+     * a joining member asks again for the addresses of its peers. If no peer responds, the member starts without the
+     * addresses, because the peers connect to it.
      *
      * @param cluster the cluster as this member has applied it
      */
@@ -88,17 +89,17 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
         InitialCluster cluster = initialMembers.cluster();
         String name = options.member().name();
         boolean isNew = options.bootstrap().state() == BootstrapOptions.ClusterState.NEW;
-        Optional<String> contradiction = isNew
+        Optional<String> mismatch = isNew
                 ? cluster.findMismatch(
                         name, options.member().urls().advertisePeer(), sources.newUrlComparison()::difference)
                 : cluster.findMismatch(name);
-        if (contradiction.isPresent()) {
-            throw new ServerStartException(contradiction.get());
+        if (mismatch.isPresent()) {
+            throw new ServerStartException(mismatch.get());
         }
         ClusterJoin join = new ClusterJoin(cluster, name, sources);
         if (options.bootstrap().autoJoin()) {
             Optional<Bootstrap> founder = isNew ? Optional.of(createFounder(initialMembers, name)) : Optional.empty();
-            return new AutoJoin(options, sources).enter(join, founder);
+            return new AutoJoin(options, sources).joinOrFound(join, founder);
         }
         if (!isNew) {
             return join.run();
@@ -130,8 +131,8 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
     }
 
     /**
-     * Refuses to found the cluster again: a member that lost its disk has lost its votes, so it must not return with
-     * the same identity.
+     * Rejects a second bootstrap of the cluster: a member that lost its disk has lost its votes, so it must not return
+     * with the same identity.
      */
     private static void rejectRepeatedBootstrap(long self, ClusterJoin others) throws InterruptedException {
         boolean started = others.fetchRemoteCluster()

@@ -22,7 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Joins a running cluster: asks its members for the ID of the new member. One thread. */
+/** Joins a running cluster: asks its members for the ID of the new member. Not thread-safe. */
 final class ClusterJoin {
     private static final Duration RETRY_TIME = Duration.ofSeconds(5);
     private static final int MIN_ATTEMPTS = 3;
@@ -68,7 +68,7 @@ final class ClusterJoin {
         return joining;
     }
 
-    /** Asks the other initial members for the cluster; empty if none of them answers, or there are none. */
+    /** Asks the other initial members for the cluster; empty if none of them responds, or there are none. */
     Optional<RemoteCluster> fetchRemoteCluster() throws InterruptedException {
         return fetchRemoteCluster(sources.peerClient()::members);
     }
@@ -122,8 +122,7 @@ final class ClusterJoin {
     }
 
     /**
-     * Finds a member whose URLs are written exactly as in the options. Most are, and then no host name must be
-     * resolved.
+     * Finds a member whose URLs are written exactly as in the options. This is the usual case, and needs no DNS lookup.
      */
     private static Optional<String> findExactMatch(ClusterMember member, Map<String, List<String>> unmatched) {
         List<String> known = member.peerUrls().stream().sorted().toList();
@@ -191,7 +190,7 @@ final class ClusterJoin {
             throws InterruptedException {
         try {
             return Optional.of(peerClient.clusterVersion(member).get()).filter(EtcdVersions::isWellFormed);
-        } catch (ExecutionException noAnswer) {
+        } catch (ExecutionException noResponse) {
             return Optional.empty();
         }
     }

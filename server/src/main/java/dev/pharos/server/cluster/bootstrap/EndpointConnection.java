@@ -39,7 +39,7 @@ final class EndpointConnection implements AutoCloseable {
     /**
      * Makes one request.
      *
-     * @throws ClusterDiscoveryException if the server refuses the user
+     * @throws ClusterDiscoveryException if authentication fails or permission is denied
      * @throws StatusRuntimeException for other failures
      */
     <S extends AbstractStub<S>, T> T call(Function<Channel, S> stub, Function<S, T> request) {
@@ -64,8 +64,8 @@ final class EndpointConnection implements AutoCloseable {
                 .keepAliveTimeout(options.timeouts().keepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS);
         Credentials given = options.credentials();
         if (given.requiresTls() && endpoint.startsWith("http://")) {
-            throw new ClusterDiscoveryException(
-                    endpoint + " does not use TLS, but the --discovery-* flags require TLS;" + " give that member an https client URL, or remove the TLS flags");
+            throw new ClusterDiscoveryException(endpoint + " does not use TLS, but the --discovery-* flags require TLS;"
+                    + " give that member an https client URL, or remove the TLS flags");
         }
         boolean usesTls = given.requiresTls() || endpoint.startsWith("https://");
         return (usesTls ? builder.sslContext(sslContext(given)) : builder.usePlaintext()).build();
@@ -88,7 +88,7 @@ final class EndpointConnection implements AutoCloseable {
         }
     }
 
-    /** Logs in for each request: there are few, and a token may expire while the founders wait for each other. */
+    /** Logs in for each request: requests are rare, and a token may expire while the founders wait for each other. */
     private Metadata logIn() {
         Metadata headers = new Metadata();
         if (credentials.user().isEmpty()) {

@@ -11,8 +11,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a restored or recovered member from serving while clients may still believe in leases of the former cluster,
- * and so in their locks. The time counts from the member's start, because the former cluster may run until then.
+ * Prevents a restored or recovered member from serving while clients may still rely on leases and locks of the former
+ * cluster. The time counts from the member's start, because the former cluster may run until then.
  */
 public final class LeaseWait {
     private final DataDir dir;
@@ -22,25 +22,26 @@ public final class LeaseWait {
         this.dir = dir;
     }
 
-    /** Blocks for the rest of the time that the data directory names, once in the directory's life. */
+    /** Blocks for the rest of the wait time that is stored in the data directory. Later starts do not wait. */
     public void await(ServerLog log) throws InterruptedException {
         Path file = dir.leaseWait();
         if (!Files.exists(file)) {
             return;
         }
         try {
-            Duration rest = Duration.ofMillis(
+            Duration remaining = Duration.ofMillis(
                             Long.parseLong(Files.readString(file).strip()))
                     .minusNanos(System.nanoTime() - startNanos);
-            if (!rest.isNegative()) {
+            if (!remaining.isNegative()) {
                 log.info("waiting until the leases of the former cluster have expired, so that no lock has two holders")
-                        .with("remaining", rest.truncatedTo(ChronoUnit.MILLIS))
+                        .with("remaining", remaining.truncatedTo(ChronoUnit.MILLIS))
                         .write();
-                TimeUnit.NANOSECONDS.sleep(rest.toNanos());
+                TimeUnit.NANOSECONDS.sleep(remaining.toNanos());
             }
             Files.delete(file);
         } catch (IOException | NumberFormatException unusable) {
-            throw new ServerStartException("cannot read the wait time in milliseconds from " + file + ": " + unusable, unusable);
+            throw new ServerStartException(
+                    "cannot read the wait time in milliseconds from " + file + ": " + unusable, unusable);
         }
     }
 }

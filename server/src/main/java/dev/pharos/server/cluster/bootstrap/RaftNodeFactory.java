@@ -53,14 +53,11 @@ public final class RaftNodeFactory {
                 .founding(bootstrap.founders())
                 .tickInterval(timing.heartbeat())
                 .options(RaftOptions.defaults().with(ticks(timing)).with(memory.raftFlow()))
-                .options(bounds(timing, memory));
+                .options(nodeOptions(timing, memory));
         return options.member().forceNewCluster() ? builder.forceNewCluster(promotion(self)) : builder;
     }
 
-    /**
-     * Promotes this member, of which only its ID and that it is a learner are known here; the cluster state has the
-     * rest.
-     */
+    /** Promotes this learner. Only its ID is known here; the cluster state has its other attributes. */
     private static MembershipChange promotion(long self) {
         return MembershipChangeFactory.promote(
                 new ClusterMember(self, "", List.of(), List.of(), ClusterMember.Kind.LEARNER), NO_REQUEST_ID);
@@ -78,7 +75,7 @@ public final class RaftNodeFactory {
         return new Timing(timing.electionTicks(), HEARTBEAT_TICKS, timing.preVote() ? PreVote.ON : PreVote.OFF);
     }
 
-    private static NodeOptions bounds(RaftTiming timing, MemberMemoryPlan memory) {
+    private static NodeOptions nodeOptions(RaftTiming timing, MemberMemoryPlan memory) {
         long timeoutTicks = ComponentOptions.requestTimeoutMillis(timing)
                 / timing.heartbeat().toMillis();
         return new NodeOptions(

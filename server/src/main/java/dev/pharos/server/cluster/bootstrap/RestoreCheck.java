@@ -16,9 +16,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a member that was restored from a backup away from members that were not. Their logs begin with the same
- * founding entries, so it would receive the rest of theirs and apply it to a store that already contains most of it.
- * Used by the starting thread, until the member has reached its cluster once.
+ * Prevents a member that was restored from a backup from joining members that were not. Their logs begin with the same
+ * entries, so the member would receive the remaining entries and apply most of them a second time. Used by the starting
+ * thread, until the member has reached its cluster once.
  */
 public final class RestoreCheck {
     private static final long RETRY_INTERVAL_MILLIS = 200;
@@ -38,7 +38,7 @@ public final class RestoreCheck {
     }
 
     /**
-     * Asks the other members once. Members that don't answer are ignored.
+     * Asks the other members once. Members that don't respond are ignored.
      *
      * @throws ServerStartException if one of them was not restored from the same backup
      */
@@ -49,7 +49,7 @@ public final class RestoreCheck {
     }
 
     /**
-     * Blocks until another member of the same restored cluster has answered. This member couldn't serve without the
+     * Blocks until another member of the same restored cluster has responded. This member couldn't serve without the
      * others anyway.
      */
     public void awaitRestoredPeer() throws InterruptedException {
@@ -66,7 +66,7 @@ public final class RestoreCheck {
         }
     }
 
-    /** Asks all other members and compares their answers. Returns whether any of them answered. */
+    /** Queries all other members and checks their responses. Returns whether any member responded. */
     private boolean compareWithPeers(RestoredFromBackup backup) throws InterruptedException {
         List<CompletableFuture<RemoteCluster>> requests = new ArrayList<>();
         for (ClusterMember member : backup.members()) {
@@ -78,8 +78,8 @@ public final class RestoreCheck {
         for (CompletableFuture<RemoteCluster> request : requests) {
             try {
                 responses.add(request.get());
-            } catch (ExecutionException noAnswer) {
-                // The answers of the other members decide.
+            } catch (ExecutionException noResponse) {
+                // The responses of the other members decide.
             }
         }
         responses.removeIf(remote -> remote.members().isEmpty());
@@ -88,8 +88,8 @@ public final class RestoreCheck {
     }
 
     /**
-     * A member publishes its client URLs once it serves, so a peer that knows them knows this member from before the
-     * restore.
+     * A member publishes its client URLs once it serves, so a peer that has these URLs has a record of this member from
+     * before the restore.
      */
     private void requireSameBackup(RestoredFromBackup backup, RemoteCluster remote) {
         ClusterMember self = backup.members().stream()
@@ -113,9 +113,12 @@ public final class RestoreCheck {
                 .findFirst()
                 .orElse("");
         return new ServerStartException("the data in " + dir.root()
-                + " was restored from a backup, but the other members were not restored from the same backup: they " + reason + ". To rejoin the cluster, run " + removeCommand
+                + " was restored from a backup, but the other members were not restored from the same backup: they "
+                + reason + ". To rejoin the cluster, run " + removeCommand
                 + "`etcdctl member add "
-                + self.name() + " --peer-urls=" + String.join(",", self.peerUrls()) + "`, then start this member with an empty"
-                + " data directory and --initial-cluster-state=existing. To restore the whole cluster instead," + " stop all members, restore the backup on each member, and start them again");
+                + self.name() + " --peer-urls=" + String.join(",", self.peerUrls())
+                + "`, then start this member with an empty"
+                + " data directory and --initial-cluster-state=existing. To restore the whole cluster instead,"
+                + " stop all members, restore the backup on each member, and start them again");
     }
 }

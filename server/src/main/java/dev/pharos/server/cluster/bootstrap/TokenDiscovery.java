@@ -49,8 +49,8 @@ final class TokenDiscovery implements AutoCloseable {
      * @param id the member ID of this founder
      * @param text its name and peer URLs, as {@code name=url,name=url}
      * @return the names and peer URLs of all founders, in the same form
-     * @throws ClusterDiscoveryException if the cluster is full, the discovery service doesn't know the token, or it
-     *     doesn't answer
+     * @throws ClusterDiscoveryException if the cluster is full, the discovery service doesn't have the token, or
+     *     the service is unavailable
      */
     String join(long id, String text) throws InterruptedException {
         int size = readSize();
@@ -116,7 +116,7 @@ final class TokenDiscovery implements AutoCloseable {
         return call(kv -> kv.range(request)).getKvsList();
     }
 
-    /** Tries the endpoints of the discovery service in turn until one answers. All requests here are idempotent. */
+    /** Tries the endpoints of the discovery service in turn until one responds. All requests here are idempotent. */
     private <T> T call(Function<KVBlockingStub, T> request) throws InterruptedException {
         ExponentialBackoff backoff = new ExponentialBackoff(MIN_BACKOFF, MAX_BACKOFF);
         StatusRuntimeException lastFailure = null;

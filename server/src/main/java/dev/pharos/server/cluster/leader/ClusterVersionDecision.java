@@ -7,9 +7,9 @@ import dev.pharos.server.cluster.leader.PeerVersionCollector.ServerVersions;
 import java.util.Optional;
 
 /**
- * Decides which cluster version the leader sets: that of the lowest member. If a member can't be asked, the version
- * stays as it is, or becomes the lowest supported one if there is none yet. It only decreases during a downgrade, and
- * then by one minor version, whatever the members' versions are.
+ * Decides which cluster version the leader sets: the lowest version of any member. If a member is unreachable, the
+ * version stays as it is, or becomes the lowest supported one if there is none yet. It only decreases during a
+ * downgrade, and then by one minor version, whatever the members' versions are.
  *
  * @param found the server versions of the members
  */

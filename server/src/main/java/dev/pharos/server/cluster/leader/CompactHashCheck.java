@@ -14,8 +14,8 @@ import java.util.function.LongConsumer;
 
 /**
  * Compares the hashes that all members computed during their compactions, so no member has to read its store for it.
- * Starts with the latest compaction and goes back until one could be compared with all members, or differs. Compactions
- * that were equal everywhere are not checked again. Owned by the thread that runs it.
+ * Starts with the latest compaction and goes back until a hash could be compared with all members, or differs.
+ * Compactions whose hashes matched on all members are not checked again. Owned by the thread that runs it.
  */
 final class CompactHashCheck {
     private final MemberContext member;

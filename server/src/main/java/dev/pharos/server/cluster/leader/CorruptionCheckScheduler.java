@@ -37,7 +37,7 @@ public final class CorruptionCheckScheduler implements AutoCloseable {
                     .setDaemon(true)
                     .build());
 
-    /** Blocks while other members compute their answers; throws if the check couldn't be completed. */
+    /** Blocks while other members compute their hashes; throws if the check couldn't be completed. */
     private interface Check {
         void run() throws InterruptedException;
     }
@@ -134,8 +134,8 @@ public final class CorruptionCheckScheduler implements AutoCloseable {
         /**
          * Compares the hashes of one check.
          *
-         * @param before the leader's hash, computed before the others were asked for theirs at its revision
-         * @param after the leader's hash once it had applied everything that the others may have had
+         * @param before the leader's hash, computed before the other members' hashes were requested at its revision
+         * @param after the leader's hash once it had applied everything that the other members may have applied
          */
         static Optional<PeriodicHashComparison> of(
                 long leader, KeyValueHash before, List<PeerHashResult> responses, KeyValueHash after) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Compares the data that a restarted member finds on its disk with that of its peers, before it joins them. Peers that
- * don't answer, or that have another compact revision, are skipped.
+ * don't respond, or that have another compact revision, are skipped.
  */
 public final class InitialCorruptCheck {
     private final PeerHashCollector peerHashes;

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /**
  * Reacts to events of the Raft node: starts and stops lease expiry with leadership, and reports role changes and
- * failures. Called on the Raft thread and on the apply thread; the lock is between those two.
+ * failures. Called on the Raft thread and on the apply thread; the lock synchronizes these two threads.
  */
 public final class LeadershipListener implements RaftObserver, TermListener {
     /** A single impossible heartbeat could be the fault of another member. */
@@ -41,10 +41,12 @@ public final class LeadershipListener implements RaftObserver, TermListener {
 
     private boolean hasKnownLeader;
 
-    /** When all members had been away, as far as this one knows: it has seen the election of its first leader. */
+    /** When the whole cluster restarted. A restart is assumed if this member saw the election of its first leader. */
     private OptionalLong restartNanos = OptionalLong.empty();
 
-    /** Heartbeats of the current leader that name entries which this member doesn't have. Owned by the Raft thread. */
+    /**
+     * Heartbeats of the current leader that refer to entries that this member doesn't have. Owned by the Raft thread.
+     */
     private int impossibleHeartbeats;
 
     public LeadershipListener(
@@ -78,8 +80,8 @@ public final class LeadershipListener implements RaftObserver, TermListener {
     }
 
     /**
-     * A leader only names entries that this member has confirmed. If they are missing, it would name them forever, so
-     * the member fails.
+     * A heartbeat refers only to entries that this member has acknowledged. If the entries are missing, the leader
+     * would refer to them indefinitely, so the member fails.
      */
     private void onImpossibleHeartbeat(Heartbeat heartbeat) {
         impossibleHeartbeats++;
@@ -94,7 +96,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
         promoteLeasesIfLeading();
     }
 
-    /** Starts all leases again, because their programs couldn't reach this member until now. */
+    /** Restarts the TTLs of all leases, because their clients couldn't reach this member until now. */
     public synchronized void servingStarted() {
         if (restartNanos.isPresent()) {
             restartNanos = OptionalLong.of(System.nanoTime());
@@ -103,8 +105,8 @@ public final class LeadershipListener implements RaftObserver, TermListener {
     }
 
     /**
-     * Starts lease expiry once this leader has applied everything that earlier leaders said about leases. All leases
-     * are extended by an election timeout, because nobody could renew them during the election.
+     * Starts lease expiry once this leader has applied all lease entries of earlier leaders. All leases
+     * are extended by an election timeout, because no client could renew them during the election.
      */
     private void promoteLeasesIfLeading() {
         if (leadingTerm == 0 || leadingTerm != appliedTerm) {
@@ -120,7 +122,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
 
     private void onRoleChange(RoleTaken taken) {
         synchronized (this) {
-            noteRestart(taken);
+            detectRestart(taken);
             if (taken.role() == RoleName.LEADER) {
                 leadingTerm = taken.term();
                 promoteLeasesIfLeading();
@@ -141,8 +143,8 @@ public final class LeadershipListener implements RaftObserver, TermListener {
                 .write();
     }
 
-    /** New JVMs under a fleet's load often elect again, and the next leader must not end the grace of the leases. */
-    private void noteRestart(RoleTaken taken) {
+    /** Cold JVMs under heavy load often hold another election, which must not end the leases' grace period. */
+    private void detectRestart(RoleTaken taken) {
         if (taken.leader() == 0) {
             electionTerm = taken.role() == RoleName.PRE_CANDIDATE ? electionTerm : taken.term();
         } else if (!hasKnownLeader) {
@@ -153,7 +155,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
         }
     }
 
-    /** When this member has learned of the current leader. Thread-safe. */
+    /** When this member learned of the current leader. Thread-safe. */
     public Instant leaderSince() {
         return leaderSince;
     }

@@ -35,8 +35,8 @@ public final class MemberPublisher {
     }
 
     /**
-     * Waits for some seconds until the cluster knows the name and client URLs, which also proves that this member can
-     * serve. Without a majority, it logs the failure and returns false.
+     * Waits a few seconds for the name and client URLs to be published, which also proves that this member can serve.
+     * Without a quorum, logs the failure and returns false.
      */
     public boolean tryPublish() throws InterruptedException {
         Failpoint.BEFORE_PUBLISHING.hit();
@@ -91,7 +91,7 @@ public final class MemberPublisher {
                                 member.ownWrites().publishAttributes(member.memberId(), name, urls, version)));
     }
 
-    /** The lowest version that a member speaks: the cluster version, or what the members report while there is none. */
+    /** The lowest version in the cluster: the cluster version if it is set, or else the lowest reported version. */
     private CompletableFuture<String> lowestVersion(ClusterState cluster) {
         return cluster.version().isEmpty()
                 ? peerVersions.collect().thenApply(PeerVersionCollector.ServerVersions::lowest)

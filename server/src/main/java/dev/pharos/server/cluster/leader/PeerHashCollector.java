@@ -39,7 +39,7 @@ public final class PeerHashCollector {
         return timeout;
     }
 
-    /** Returns one result for each other member, ordered by member ID. Blocks until all have answered or failed. */
+    /** Returns one result for each other member, ordered by member ID. Blocks until all have responded or failed. */
     List<PeerHashResult> collect(long revision) throws InterruptedException {
         List<CompletableFuture<PeerHashResult>> requests = new ArrayList<>();
         for (ClusterMember member : state.get().cluster().state().sorted()) {

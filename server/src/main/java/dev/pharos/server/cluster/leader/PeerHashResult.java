@@ -19,7 +19,7 @@ record PeerHashResult(ClusterMember peer, Optional<PeerHashResponse> hash, Strin
         return new PeerHashResult(peer, Optional.empty(), String.valueOf(cause.getMessage()));
     }
 
-    /** Whether both hashes cover the same records, which is so if both members have the same compact revision. */
+    /** Whether both hashes cover the same records, which is the case if both members have the same compact revision. */
     boolean isComparableWith(KeyValueHash own) {
         return hash.filter(response -> response.compactRevision() == own.compactRevision())
                 .isPresent();

@@ -19,9 +19,9 @@ public final class PeerVersionCollector {
     /**
      * The server versions of the members.
      *
-     * @param lowest the lowest version among the members that answered and this one
+     * @param lowest the lowest version among the members that responded and this member
      * @param highest the highest version among them
-     * @param complete whether all members answered
+     * @param complete whether all members responded
      */
     record ServerVersions(String lowest, String highest, boolean complete) {
         private static final ServerVersions OWN = of(EtcdVersions.CLUSTER);
@@ -58,6 +58,6 @@ public final class PeerVersionCollector {
         return peerClient
                 .version(other)
                 .thenApply(release -> ServerVersions.of(EtcdVersions.clusterVersionOf(release)))
-                .exceptionally(noAnswer -> ServerVersions.UNKNOWN);
+                .exceptionally(noResponse -> ServerVersions.UNKNOWN);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * The tasks of a leader: automatic compaction, the version of the cluster, the comparison of the members' data, and
- * handing over at the end.
+ * The tasks of a leader: automatic compaction, the version of the cluster, the comparison of the members' data, and the
+ * leadership transfer at shutdown.
  */
 @NullMarked
 package dev.pharos.server.cluster.leader;

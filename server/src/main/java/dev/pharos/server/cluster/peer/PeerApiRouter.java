@@ -46,8 +46,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Answers the requests that members send each other through a {@link PeerClient}: renewals and lookups of leases, whose
- * deadlines only the leader knows, promotions, hashes, and questions about watches and downgrades. Thread-safe.
+ * Handles the requests that members send each other through a {@link PeerClient}: renewals and lookups of leases, whose
+ * deadlines only the leader tracks, promotions, hashes, and queries about watches and downgrades. Thread-safe.
  */
 public final class PeerApiRouter implements RequestHandler {
     private static final String PROMOTE_PATH = "/members/promote/";
@@ -225,7 +225,7 @@ public final class PeerApiRouter implements RequestHandler {
         return ExchangeListener.IGNORING;
     }
 
-    /** Responds with the result, or with what {@code onError} makes of an etcd error. */
+    /** Responds with the result, or with the response that {@code onError} returns for an etcd error. */
     private static <T> void respond(
             HttpServerExchange exchange,
             CompletionStage<T> result,

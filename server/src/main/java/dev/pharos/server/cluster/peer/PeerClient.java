@@ -79,7 +79,7 @@ public final class PeerClient implements AutoCloseable {
                 .build();
     }
 
-    /** Like {@link #members}, for a new member that can't start without them. Its first TLS handshake takes seconds. */
+    /** Like {@link #members}, with a longer timeout for a joining member, whose first TLS handshake takes seconds. */
     public CompletableFuture<RemoteCluster> membersToJoin(List<String> peerUrls) {
         return members(peerUrls, JOIN_TIMEOUT);
     }
@@ -101,7 +101,7 @@ public final class PeerClient implements AutoCloseable {
         return fetchVersion(member, "etcdserver");
     }
 
-    /** Fetches the cluster version from a member, {@code X.Y.Z}; any other text while there is none. */
+    /** Fetches the cluster version from a member, {@code X.Y.Z}; some other string while no version is set. */
     public CompletableFuture<String> clusterVersion(ClusterMember member) {
         return fetchVersion(member, "etcdcluster");
     }
@@ -119,7 +119,7 @@ public final class PeerClient implements AutoCloseable {
         return fetchText(member, REPORT_PATH);
     }
 
-    /** Fetches who has used a member in the last minute or hour, as JSON. Members of etcd reject this request. */
+    /** Fetches a member's usage by client in the last minute or hour, as JSON. Members of etcd reject this request. */
     public CompletableFuture<String> usage(ClusterMember member, String window) {
         return fetchText(member, USAGE_PATH + window);
     }
@@ -158,7 +158,7 @@ public final class PeerClient implements AutoCloseable {
                 });
     }
 
-    /** Asks a member whether one of its clients watches a range with a key. */
+    /** Asks a member whether one of its clients watches a range that contains a key. */
     public CompletableFuture<Boolean> isWatched(ClusterMember member, IsWatchedRequest request) {
         return tryInTurn(member.peerUrls(), url -> post(url + WATCHED_PATH, request, IsWatchedResponse.parser()))
                 .thenApply(IsWatchedResponse::getWatched);

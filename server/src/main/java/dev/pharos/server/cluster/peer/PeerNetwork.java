@@ -37,8 +37,8 @@ import java.util.concurrent.TimeUnit;
  *   files    <--- SnapshotSink, SnapshotSource --- SnapshotReceiver, SnapshotSender
  * </pre>
  *
- * <p>Raft repeats what is lost, so the network never does. Messages to a member wait in a bounded queue and are sent at
- * most once; messages that don't fit, or whose stream ends, are dropped and reported to the Raft node. The
+ * <p>Raft retransmits lost messages, so the network does not. Messages to a member wait in a bounded queue and are sent
+ * at most once; messages that don't fit, or whose stream ends, are dropped and reported to the Raft node. The
  * {@link PeerRegistry} replaces its map of connections as a whole, so that the Raft thread finds them without a lock.
  *
  * <p>Requests run on the event loops, and snapshot transfers on threads of their own because they wait for the disk.
@@ -114,7 +114,7 @@ public final class PeerNetwork implements Transport, AutoCloseable {
         return registry.member(member).map(PeerConnections::activeSince).orElseGet(OptionalLong::empty);
     }
 
-    /** Whether a member is known not to apply the writes of the v2 API. It tells that when it connects. */
+    /** Whether a member is known not to apply the writes of the v2 API. The member reports this when it connects. */
     public boolean lacksV2(long member) {
         return registry.member(member).filter(PeerConnections::lacksV2).isPresent();
     }
@@ -155,7 +155,7 @@ public final class PeerNetwork implements Transport, AutoCloseable {
             }
             snapshotSender.awaitTermination(CLOSE_TIMEOUT);
         } catch (InterruptedException interrupted) {
-            // The caller doesn't want to wait any longer; the threads end by themselves.
+            // Stop waiting; the threads terminate on their own.
             Thread.currentThread().interrupt();
         }
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The members of the cluster and the connections to each of them. Thread-safe; nothing blocks. */
 final class PeerRegistry {
-    /** Members that know this one but aren't known here yet: as many as may join at once, and a few more. */
+    /** Senders that are not in the local member list yet: as many as may join at once, and a few more. */
     private static final int MAX_UNKNOWN_PEERS = 16;
 
     private final PeerConnectionContext context;
@@ -59,7 +59,7 @@ final class PeerRegistry {
 
     /**
      * The member ID under which events about a sender are reported; 0 for an unknown sender without peer URLs. Metrics
-     * keep every ID that they have seen, and anybody could send arbitrary ones.
+     * keep every ID that they have seen, and a sender could use arbitrary IDs.
      */
     long reportedId(long id) {
         return connectionsTo(id) == null ? 0 : id;
@@ -129,7 +129,7 @@ final class PeerRegistry {
         return urls;
     }
 
-    /** Remembers the peer URLs of a sender that may be a new member, so that the Raft node can answer it. */
+    /** Remembers the peer URLs of a sender that may be a new member, so that the Raft node can respond to it. */
     synchronized void addUnknownPeer(long id, List<String> texts) {
         KnownPeers before = state;
         boolean isNew = !before.members().containsKey(id)

@@ -50,8 +50,9 @@ final class SnapshotReceiver {
     }
 
     /**
-     * Returns whether there is capacity for a transfer. If the same member is already sending a snapshot, that one is
-     * aborted: the member has given it up, and on a silent connection it would occupy its place for a long time.
+     * Returns whether there is capacity for a transfer. If the same member is already sending a snapshot, the earlier
+     * transfer is aborted: the member has abandoned it, and on a dead connection it would occupy a slot for a long
+     * time.
      */
     private boolean admit(long member, SnapshotReceiveRequest request) {
         SnapshotReceiveRequest previous;
@@ -193,7 +194,7 @@ final class SnapshotReceiver {
             }
         }
 
-        /** Aborts the snapshot. Any thread. */
+        /** Aborts the snapshot. Thread-safe. */
         void abort(String reason) {
             onWriter(() -> {
                 if (!done) {

@@ -59,7 +59,7 @@ public record ComponentOptions(ServerOptions options, MemberMemoryPlan memory, F
                 requestTimeoutMillis(options.raft()));
     }
 
-    /** As many as there are files and memory for. */
+    /** The number of client connections that the file and memory limits allow. */
     int maxClientConnections() {
         return (int) Math.min(files.clients(), memory.connectionBytes() / bytesPerConnection());
     }

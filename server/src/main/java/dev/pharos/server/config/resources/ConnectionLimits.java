@@ -8,7 +8,8 @@ import dev.pharos.server.observation.metrics.ConnectionMetrics;
 import dev.pharos.server.observation.metrics.ConnectionMetrics.ConnectionCounts;
 
 /**
- * The connection limits for clients, peers and monitoring. Refused connections are counted, and logged now and then.
+ * The connection limits for clients, peers and monitoring. Rejected connections are counted and logged at a limited
+ * rate.
  */
 public final class ConnectionLimits {
     private final ConnectionMetrics metrics;

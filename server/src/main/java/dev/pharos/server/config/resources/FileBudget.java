@@ -5,14 +5,14 @@ import dev.pharos.server.config.ServerStartException;
 import java.lang.management.ManagementFactory;
 
 /**
- * Divides the open files that the process may have. Connections count as files too. Each kind has its own share, so
- * that any number of clients leaves enough for the others.
+ * Divides the open file limit of the process. Connections count as files too. Each kind has its own share, so that
+ * clients cannot exhaust the other shares.
  *
  * @param limit the limit of open files of the process
  * @param processors the number of event loops, which need some files each
  */
 record FileBudget(long limit, int processors) {
-    /** The program with its libraries, the WAL, connections to other members, and a reserve. */
+    /** The server's jars and libraries, the WAL, connections to other members, and a reserve. */
     private static final int BASE_FILES = 160;
 
     private static final int FILES_PER_EVENT_LOOP = 4;
@@ -61,7 +61,8 @@ record FileBudget(long limit, int processors) {
 
     void requireEnough() {
         if (limit < reserved() + MIN_CLIENTS) {
-            throw new ServerStartException("the open file limit of this process is " + limit + ", but a member needs at least " + (reserved() + MIN_CLIENTS)
+            throw new ServerStartException("the open file limit of this process is " + limit
+                    + ", but a member needs at least " + (reserved() + MIN_CLIENTS)
                     + "; raise the limit with `ulimit -n`, or with LimitNOFILE= in the systemd unit");
         }
     }

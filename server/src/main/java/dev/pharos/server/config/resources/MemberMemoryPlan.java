@@ -22,7 +22,7 @@ import java.util.function.LongConsumer;
 /**
  * Divides the heap of a member. Every limit that depends on the size of the heap is in this file, with its reason.
  *
- * <p>The <em>state</em> of a member arrives through the Raft log, so the member cannot refuse it. Its limits together
+ * <p>The <em>state</em> of a member arrives through the Raft log, so the member cannot reject it. Its limits together
  * fit into the budget, which the constructor checks. Whatever the state does not use at the moment is the pool from
  * which <em>clients</em> draw; see {@link HeapBudget}. An empty member can therefore hold many more calls and
  * connections than a full one. Each method that returns a {@link FairBudget} declares a part of the plan, so call it
@@ -31,15 +31,15 @@ import java.util.function.LongConsumer;
 public final class MemberMemoryPlan {
     private static final long MIB = 1 << 20;
 
-    /** The smallest heap in which the full state leaves clients a pool. */
+    /** The smallest heap that leaves a pool for clients when the state is at its limits. */
     private static final long MIN_HEAP_BYTES = 96 * MIB;
 
     /** Enough for the calls of a few dozen small tenants. */
     private static final long MIN_POOL_BYTES = 4 * MIB;
 
     /**
-     * What does not depend on the heap: classes, metrics, the buffers of the log and of the store, log lines, and at
-     * most 1 MiB each for the recent releases of locks and the pending additions to counters.
+     * Memory that does not depend on the heap size: classes, metrics, the buffers of the log and of the store, log
+     * lines, and at most 1 MiB each for the recent releases of locks and the pending additions to counters.
      */
     private static final long RUNTIME_BYTES = 20 * MIB;
 
@@ -120,7 +120,7 @@ public final class MemberMemoryPlan {
         budget.measure("users", userBytes(), () -> member.auth().heapBytes());
     }
 
-    /** The key index and the leases. Changing all keys at once briefly creates a second index beside the old one. */
+    /** The key index and the leases. Changing all keys at once briefly creates a second copy of the index. */
     public long keyBytes() {
         return heapBytes / 4;
     }
@@ -153,7 +153,7 @@ public final class MemberMemoryPlan {
         return 2 * snapshotEveryBytes();
     }
 
-    /** Proposals that are not applied yet; enough for two of the largest requests. Their calls are charged for them. */
+    /** Unapplied proposals, which are charged to their calls; enough for two of the largest requests. */
     long pendingProposalBytes() {
         return Math.max(heapBytes / 5, 2 * maxMessageBytes);
     }
@@ -218,7 +218,8 @@ public final class MemberMemoryPlan {
 
     /**
      * Incomplete messages of other members; enough for two of the largest. A Raft message contains a request that
-     * another member has accepted, whose limit isn't known here, so its limit is what this member has memory for.
+     * another member has accepted, under a size limit that is unknown here, so the message limit depends on this
+     * member's memory.
      */
     public ReceiveLimits peerMessages(LongConsumer onRejection) {
         long affordable = Math.min(MAX_PEER_MESSAGE_BYTES, heapBytes / 8);
@@ -229,7 +230,7 @@ public final class MemberMemoryPlan {
         return new ReceiveLimits((int) largest, new ReceiveBudget(memory, onRejection));
     }
 
-    /** Logins in progress, also those whose clients have given up: 10,000 from one address. */
+    /** Logins in progress, including logins that their clients have abandoned; enough for 10,000 from one address. */
     public FairBudget logins() {
         return budget.share("logins", 32 * MIB);
     }
@@ -254,12 +255,12 @@ public final class MemberMemoryPlan {
         return budget.share("console-streams", 24 * MIB);
     }
 
-    /** What is decoded and built while pages are rendered. */
+    /** Temporary data for rendering the pages of the console. */
     public FairBudget consoleRenderings() {
         return budget.share("console-renderings", Math.max(24 * MIB, heapBytes / 8));
     }
 
-    /** Requests that wait for a thread of the console, or for the one of Prometheus' discovery. */
+    /** Requests that wait for a thread of the console, or for the thread of Prometheus service discovery. */
     public FairBudget waitingPages(String client) {
         return budget.share(client + "-requests", 8 * MIB);
     }

@@ -3,7 +3,7 @@ package dev.pharos.server.config.resources;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Closes registered resources in reverse order. One thread. */
+/** Closes registered resources in reverse order. Not thread-safe. */
 public final class ResourceCloser implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ResourceCloser.class.getName());
 
@@ -15,7 +15,7 @@ public final class ResourceCloser implements AutoCloseable {
         return resource;
     }
 
-    /** Closes all resources. If one fails to close, logs that and closes the others. */
+    /** Closes all resources. If a resource fails to close, logs the failure and continues. */
     @Override
     public void close() {
         while (!resources.isEmpty()) {

@@ -123,7 +123,7 @@ final class GrpcWorkload {
         leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
     }
 
-    /** As the Java client does it, in its stream of short calls. */
+    /** Hands over a lock as the Java client does, in a multiplexed stream. */
     private void handOverLock() {
         ByteString holder = KEY.concat(ByteString.copyFromUtf8("/holder"));
         ByteString waiter = KEY.concat(ByteString.copyFromUtf8("/waiter"));
@@ -140,21 +140,21 @@ final class GrpcWorkload {
                 .setKey(waiter)
                 .setCreateRevision(keys.txn(entry.build()).getHeader().getRevision())
                 .build();
-        FirstResponse<AnswerBatch> answers = new FirstResponse<>();
+        FirstResponse<AnswerBatch> responses = new FirstResponse<>();
         StreamObserver<CallBatch> calls =
-                withDeadline(CallsGrpc.newStub(channel)).multiplex(answers);
+                withDeadline(CallsGrpc.newStub(channel)).multiplex(responses);
         calls.onNext(CallBatch.newBuilder()
-                .addCalls(carried(1, TurnsGrpc.getAwaitTurnMethod(), turn))
-                .addCalls(carried(
+                .addCalls(multiplexedCall(1, TurnsGrpc.getAwaitTurnMethod(), turn))
+                .addCalls(multiplexedCall(
                         2,
                         KVGrpc.getDeleteRangeMethod(),
                         DeleteRangeRequest.newBuilder().setKey(holder).build()))
                 .build());
-        answers.await();
+        responses.await();
         calls.onCompleted();
     }
 
-    private static <Q extends MessageLite> Call carried(long id, MethodDescriptor<Q, ?> method, Q request) {
+    private static <Q extends MessageLite> Call multiplexedCall(long id, MethodDescriptor<Q, ?> method, Q request) {
         return Call.newBuilder()
                 .setId(id)
                 .setMethod(method.getFullMethodName())
@@ -168,7 +168,7 @@ final class GrpcWorkload {
         private final CountDownLatch arrived = new CountDownLatch(1);
 
         @Override
-        public void onNext(T answer) {
+        public void onNext(T response) {
             arrived.countDown();
         }
 

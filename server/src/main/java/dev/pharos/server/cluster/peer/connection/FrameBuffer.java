@@ -49,16 +49,15 @@ final class FrameBuffer {
 
     /** Reads the field as the length of what follows. */
     int readLength(long max) {
-        return readLength(
-                max,
-                "Check that all members use the same --max-request-bytes");
+        return readLength(max, "Check that all members use the same --max-request-bytes");
     }
 
     /** @param advice what to do if the length is above the maximum */
     int readLength(long max, String advice) {
         long length = readLong();
         if (length < 0 || length > max) {
-            throw new MalformedRecordException("a frame of " + Long.toUnsignedString(length) + " bytes exceeds the limit of " + max + " bytes. " + advice);
+            throw new MalformedRecordException("a frame of " + Long.toUnsignedString(length)
+                    + " bytes exceeds the limit of " + max + " bytes. " + advice);
         }
         return (int) length;
     }

@@ -17,7 +17,7 @@ public record LocalMember(
     public static final String URLS = "X-PeerURLs";
     public static final String TO = "X-Raft-To";
 
-    /** Present if the sender applies v2 writes although its version is one of an etcd that doesn't. */
+    /** Present if the sender applies v2 writes although etcd of the same version does not. */
     public static final String APPLIES_V2 = "X-Pharos-V2";
 
     public LocalMember {

@@ -19,7 +19,7 @@ public interface PeerListener {
     /** The member rejected a request. Status 410 or 403 means that this member was removed from the cluster. */
     default void rejected(long member, int status, String text) {}
 
-    /** One side has refused the other in TLS. Called for each attempt to connect. */
+    /** The TLS handshake failed on either side. Called for each attempt to connect. */
     default void handshakeFailed(long member, PeerUrl url, String reason) {}
 
     /** A peer URL can't be used and is ignored. */
@@ -32,7 +32,7 @@ public interface PeerListener {
 
     default void received(long member, long bytes) {}
 
-    /** Something arrived that is not a valid message. */
+    /** The received data is not a valid message. */
     default void receiveFailed(String from, String reason) {}
 
     /**

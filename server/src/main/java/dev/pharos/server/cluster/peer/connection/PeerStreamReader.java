@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>After an open stream is lost, the first attempt doesn't wait. If an attempt then gets no response, the member's
- * process has probably ended, and Raft is told so, once. A member that stops may still answer the first attempts.
+ * process has probably exited, and Raft is notified once. A stopping member may still respond to the first attempts.
  */
 final class PeerStreamReader {
     /** The pause between attempts to open the stream. */
@@ -149,8 +149,8 @@ final class PeerStreamReader {
                 detach(ctx.close());
                 return;
             }
-            Runnable onOverflow =
-                    () -> exceptionCaught(ctx, new MalformedRecordException("incomplete messages exceed the memory limit"));
+            Runnable onOverflow = () ->
+                    exceptionCaught(ctx, new MalformedRecordException("incomplete messages exceed the memory limit"));
             memory = context.options().limits().budget().open(ctx.channel(), onOverflow);
             LocalMember self = context.self();
             FullHttpRequest request =
@@ -226,7 +226,7 @@ final class PeerStreamReader {
                 context.listener().rejected(member, status, text);
                 reportFailed("HTTP status " + status + " " + text);
             } else if (error == null) {
-                // For example, because it has accepted a newer stream.
+                // For example, because the peer has accepted a newer stream.
                 reportLost("the peer closed the stream");
             } else {
                 peer.markFailed("cannot read the " + type.pathName() + " stream: " + error);

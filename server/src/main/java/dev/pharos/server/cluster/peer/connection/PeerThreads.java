@@ -11,7 +11,7 @@ public final class PeerThreads {
     private PeerThreads() {}
 
     /**
-     * Creates a pool of daemon threads that end when they are idle.
+     * Creates a pool of daemon threads that terminate when they are idle.
      *
      * @param name of each thread; {@code %d} stands for its number
      */
