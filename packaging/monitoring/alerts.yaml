@@ -1,6 +1,6 @@
-# Alert rules for Prometheus. They take the members with the same label "job" for one cluster. The thresholds are those of
-# "pharos doctor", and each waits for longer than a restart takes. docs/operate/monitoring.md says how to install them.
-# Rules on etcd's metrics end with a line that keeps them from matching clusters of etcd.
+# Alert rules for Prometheus. Members with the same "job" label are treated as one cluster. The thresholds match
+# "pharos doctor", and the rules wait longer than a restart takes. To install them, see docs/operate/monitoring.md.
+# Rules on etcd's metrics end with a line that keeps them from matching etcd clusters.
 groups:
   - name: pharos-members
     rules:
@@ -13,7 +13,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no leader"
           description: >-
-            Its clients can neither write nor renew leases. Start the members that are down. Run: pharos doctor
+            Clients of this member can neither write nor renew leases. Start the members that are down. Run: pharos doctor
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosnoleader
       - alert: PharosMemberDown
         expr: |
@@ -24,9 +24,9 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "No member reaches the member {{ $labels.Remote }}"
+          summary: "Member {{ $labels.Remote }} is unreachable from all other members"
           description: >-
-            The next failure may stop the cluster. Start or replace it. For its name and address, run: pharos doctor
+            Another failure may stop the cluster. Start or replace the member. For its name, run: pharos doctor
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosmemberdown
       - alert: PharosTargetDown
         expr: |
@@ -37,15 +37,15 @@ groups:
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: "Prometheus can't scrape {{ $labels.instance }}"
-          description: "A member, an agent or a haproxy-template is down or hangs. Start it, and read its log."
+          summary: "Prometheus cannot scrape {{ $labels.instance }}"
+          description: "A member, an agent or haproxy-template is down or hung. Check its log, and restart the process."
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharostargetdown
       - alert: PharosClusterGone
         expr: count by (job) (last_over_time(pharos_build_info[1d])) unless count by (job) (pharos_build_info)
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: "No member of {{ $labels.job }} has metrics"
+          summary: "No member of {{ $labels.job }} is reporting metrics"
           description: "All members are down, or their pods are gone or pending. Start them, and run: pharos doctor"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosclustergone
       - alert: PharosMemberStalled
@@ -58,8 +58,8 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} is stuck, or more than a minute behind"
-          description: "Its disk may hang, and its clients' writes fail. Run: pharos doctor"
+          summary: "{{ $labels.instance }} is stalled, or more than a minute behind"
+          description: "Writes through this member fail. Its disk may be hung. Run: pharos doctor"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosmemberstalled
       - alert: PharosLeaderChanges
         expr: |
@@ -68,8 +68,8 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has seen many elections"
-          description: "A disk, the network or the processors are too slow. Run: pharos doctor"
+          summary: "{{ $labels.instance }} has seen frequent leader changes"
+          description: "A disk or the network is too slow, or the CPUs are overloaded. Run: pharos doctor"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosleaderchanges
       - alert: PharosDiskSlow
         expr: |
@@ -79,10 +79,10 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} for a write"
+          summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} per write"
           description: >-
-            Stop what else uses the disk. If this member leads, let another one lead. For the command, run: pharos
-            doctor
+            Stop other processes that use the disk. If this member is the leader, transfer leadership. For the
+            command, run: pharos doctor
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosdiskslow
       - alert: PharosDiskFilling
         expr: |
@@ -93,14 +93,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full, or will be full within four hours"
-          description: "A member stops when its disk is full. Find out what fills the disk, and free some space."
+          description: "A member stops when its disk is full. Find out what is filling the disk, and free some space."
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosdiskfilling
       - alert: PharosDiskNearlyFull
         expr: pharos_disk_free_bytes < clamp_max(pharos_disk_size_bytes / 10, 2^28)
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B left"
-          description: "The member will stop at one of its next writes. Free some space now."
+          description: "The member stops as soon as a write fails. Free some space now."
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosdisknearlyfull
       - alert: PharosNetworkSlow
         expr: |
@@ -111,7 +111,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            A round trip from {{ $labels.instance }} to the member {{ $labels.To }} takes {{ $value | humanizeDuration
+            A round trip from {{ $labels.instance }} to member {{ $labels.To }} takes {{ $value | humanizeDuration
             }}
           description: "Check the network, and the load of both machines. Run: pharos doctor"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosnetworkslow
@@ -122,7 +122,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The members have different data, and requests are rejected"
-          description: "Replace the member that differs, and disarm the alarm. To find it, run: pharos doctor"
+          description: "Replace the member whose data differs, and disarm the alarm. To identify it, run: pharos doctor"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosdatacorrupt
       - alert: PharosVersionsDiffer
         expr: count by (job) (count by (job, version, commit) (pharos_build_info)) > 1
@@ -139,7 +139,7 @@ groups:
         annotations:
           summary: "A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: >-
-            Replace the file of the {{ $labels.use }} certificate for {{ $labels.for }}. The member loads it without a
+            Replace the file of the {{ $labels.use }} certificate for {{ $labels.for }}. The member reloads it without a
             restart.
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscertificateexpires
       - alert: PharosCertificateNotLoaded
@@ -147,16 +147,16 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} can't use its new TLS files"
-          description: "It goes on with the old ones, but would not start again. Its log says what is wrong with them."
+          summary: "{{ $labels.instance }} cannot load its new TLS files"
+          description: "The member keeps its old certificates, but would fail to restart. See its log for the reason."
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscertificatenotloaded
       - alert: PharosBackupOld
         expr: time() - max by (job) (max_over_time(pharos_backup_last_timestamp_seconds[1h])) > 3600
         for: 25h
         labels: {severity: warning}
         annotations:
-          summary: "No member has sent a backup for more than a day"
-          description: "Mend the job that takes them, or run: pharos backup --to DIR"
+          summary: "No backup has been taken for more than a day"
+          description: "Fix the backup job, or run: pharos backup --to DIR"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosbackupold
       - alert: PharosBackupBehind
         expr: time() - (max by (job) (max_over_time(pharos_backup_restorable_timestamp_seconds[1d])) > 0) > 300
@@ -164,7 +164,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The continuous backup has stored nothing for more than five minutes"
-          description: "What is written now could not be restored. The log of pharos backup says why."
+          description: "Recent writes cannot be restored. See the log of pharos backup for the reason."
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosbackupbehind
   - name: pharos-tenants
     rules:
@@ -175,11 +175,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            The store is full: nothing can register or take a lock.
-            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='bytes_written_1h'}))" $labels.job | query }}Most bytes of the last hour came from {{ . | first | label "tenant" }}.{{ end }}
+            The store is full: clients cannot write keys, register instances or acquire locks.
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='bytes_written_1h'}))" $labels.job | query }}The most bytes in the last hour came from {{ . | first | label "tenant" }}.{{ end }}
           description: >-
-            Stop the client that filled it, delete keys, and compact. For the client and the commands, run: pharos
-            doctor
+            Stop the client that filled the store, delete keys, and compact. To identify the client and get the
+            commands, run: pharos doctor
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosstorefull
       - alert: PharosStoreNearlyFull
         expr: |
@@ -190,10 +190,10 @@ groups:
         annotations:
           summary: >-
             The store has reached {{ $value | humanizePercentage }} of its quota.
-            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='bytes_written_1h'}))" $labels.job | query }}Most bytes of the last hour came from {{ . | first | label "tenant" }}.{{ end }}
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='bytes_written_1h'}))" $labels.job | query }}The most bytes in the last hour came from {{ . | first | label "tenant" }}.{{ end }}
           description: >-
-            Limit the client that fills it, delete keys, and compact. For the client and the commands, run: pharos
-            doctor
+            Limit the client that is filling the store, delete keys, and compact. To identify the client and get the
+            commands, run: pharos doctor
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosstorenearlyfull
       - alert: PharosStoreFilling
         expr: |
@@ -204,10 +204,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            A client writes {{ $value | humanizePercentage }} of the quota in an hour.
-            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='bytes_written_1m'}))" $labels.job | query }}Most bytes come from {{ . | first | label "tenant" }}.{{ end }}
+            The store is growing by {{ $value | humanizePercentage }} of its quota per hour.
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='bytes_written_1m'}))" $labels.job | query }}The most bytes come from {{ . | first | label "tenant" }}.{{ end }}
           description: >-
-            The store will be full before its history may be compacted. For the client and its quota, run: pharos doctor
+            The store will be full before its history can be compacted. To identify the client, run: pharos doctor
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosstorefilling
       - alert: PharosMemoryNearlyFull
         expr: max by (job) (pharos_key_memory_bytes / pharos_key_memory_limit_bytes) > 0.8
@@ -215,10 +215,10 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            Keys and leases take {{ $value | humanizePercentage }} of their memory.
-            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='writes_1h'}))" $labels.job | query }}Most writes of the last hour came from {{ . | first | label "tenant" }}.{{ end }}
+            Keys and leases use {{ $value | humanizePercentage }} of their memory limit.
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='writes_1h'}))" $labels.job | query }}The most writes in the last hour came from {{ . | first | label "tenant" }}.{{ end }}
           description: >-
-            Delete keys and compact, or raise PHAROS_HEAP. For who has them, run: pharos top --once --sort keys
+            Delete keys and compact, or increase PHAROS_HEAP. To see who owns the keys, run: pharos top --once --sort keys
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosmemorynearlyfull
       - alert: PharosCallsRefused
         expr: sum by (job) (rate(pharos_rejections_total[1m])) > 0
@@ -226,9 +226,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            Calls are refused because of a quota, or for lack of space.
+            Calls are rejected because of a quota or lack of space.
             {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='rejected_1m'}))" $labels.job | query }}Most of the calls come from {{ . | first | label "tenant" }}.{{ end }}
-          description: "Mend the client, or give it more. Run: pharos top --once --sort refused"
+          description: "Fix the client, or increase its quota. Run: pharos top --once --sort rejected"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscallsrefused
       - alert: PharosLeasesLeak
         expr: |
@@ -241,7 +241,7 @@ groups:
             {{ $value }} leases have no keys.
             {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='leases_without_keys'}))" $labels.job | query }}Most of them belong to {{ . | first | label "tenant" }}.{{ end }}
           description: >-
-            A client probably grants leases and never revokes them. For the client and its quota, run: pharos doctor
+            A client is probably granting leases without revoking them. To identify the client, run: pharos doctor
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosleasesleak
       - alert: PharosHotKey
         expr: |
@@ -252,9 +252,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $labels.instance }} sends {{ $value | humanize }} events a second, for few writes.
-            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='writes_1m'}))" $labels.job | query }}Most writes come from {{ . | first | label "tenant" }}.{{ end }}
-          description: "Many clients watch a key that changes often. For the key and its quota, run: pharos doctor"
+            {{ $labels.instance }} sends {{ $value | humanize }} watch events per second, caused by few writes.
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='writes_1m'}))" $labels.job | query }}The most writes come from {{ . | first | label "tenant" }}.{{ end }}
+          description: "Many clients watch a key that changes often. To identify the key, run: pharos doctor"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoshotkey
   - name: pharos-registry
     rules:
@@ -263,8 +263,8 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "No instance of {{ $labels.service }} takes calls, in any site"
-          description: "They have all left, fail their checks, or are drained. Run: pharos services list SERVICE"
+          summary: "No instance of {{ $labels.service }} accepts calls in any site"
+          description: "All instances are deregistered, unhealthy or drained. Run: pharos services list SERVICE"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosserviceunavailable
       - alert: PharosServiceInOtherSite
         expr: |
@@ -274,38 +274,39 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Only another site serves {{ $labels.service }}"
-          description: "No instance in this site takes calls, so callers have failed over. Run: pharos sites list"
+          description: "No instance in this site accepts calls, so callers have failed over. Run: pharos sites list"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosserviceinothersite
       - alert: PharosInstancesExpire
         expr: max by (job, folder, service) (increase(pharos_registry_expiries_total[10m])) > 5
         labels: {severity: warning}
         annotations:
           summary: "Instances of {{ $labels.service }} keep expiring"
-          description: "They crash, pause, or can't reach the cluster. Read their logs, and run: pharos doctor"
+          description: "The instances crash, pause, or cannot reach the cluster. Check their logs, and run: pharos doctor"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosinstancesexpire
       - alert: PharosLinkStale
         expr: max by (job, site, prefix) (pharos_link_current) == 0
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "The copy of {{ $labels.prefix }} from the site {{ $labels.site }} isn't current"
-          description: "Calls may go to instances that are gone. For the reason, run: pharos sites list"
+          summary: "The copy of {{ $labels.prefix }} from site {{ $labels.site }} is out of date"
+          description: "Calls may go to instances that no longer exist. For the reason, run: pharos sites list"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoslinkstale
       - alert: PharosAgentUnhealthy
         expr: pharos_agent_registry_age_seconds > 30 or max_over_time(pharos_agent_rejections[1m]) > 0
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: "The cluster doesn't answer the agent {{ $labels.instance }}, or refuses it"
+          summary: "The cluster does not respond to agent {{ $labels.instance }}, or rejects its requests"
           description: >-
-            Its DNS answers or its registrations are old. On its machine, run: pharos doctor --agent 127.0.0.1:23780
+            The agent's DNS records or registrations are out of date. On its machine, run:
+            pharos doctor --agent 127.0.0.1:23780
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosagentunhealthy
       - alert: PharosAgentDefinitionProblem
         expr: pharos_agent_definitions_with_problems > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The agent {{ $labels.instance }} can't register a service as it is defined"
+          summary: "Agent {{ $labels.instance }} cannot register a service as defined"
           description: "On its machine, run: pharos doctor --agent 127.0.0.1:23780"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosagentdefinitionproblem
       - alert: PharosProxyBehind
@@ -313,6 +314,6 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The HAProxy of {{ $labels.instance }} doesn't follow all of the registry"
-          description: "It goes on with its last working configuration. On its machine, run: haproxy-template status"
+          summary: "Some registry changes have not been applied to HAProxy on {{ $labels.instance }}"
+          description: "HAProxy keeps its last working configuration. On its machine, run: haproxy-template status"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosproxybehind

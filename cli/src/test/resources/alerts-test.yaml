@@ -126,8 +126,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: p, severity: warning}
             exp_annotations:
-              summary: Calls are refused because of a quota, or for lack of space. Most of the calls come from user jobs.
-              description: "Mend the client, or give it more. Run: pharos top --once --sort refused"
+              summary: Calls are rejected because of a quota or lack of space. Most of the calls come from user jobs.
+              description: "Fix the client, or increase its quota. Run: pharos top --once --sort rejected"
               runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscallsrefused
     promql_expr_test:
       - {expr: *fired, eval_time: 4m30s, exp_samples: []}

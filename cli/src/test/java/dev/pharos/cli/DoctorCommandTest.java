@@ -132,7 +132,7 @@ final class DoctorCommandTest {
 
             assertThat(result.status()).isOne();
             assertThat(result.out())
-                    .startsWith("CRITICAL  No instance of a';rm?[2J takes calls\n")
+                    .startsWith("CRITICAL  No instance of a';rm?[2J accepts calls\n")
                     .contains("$ pharos services list 'a'\\'';rm?[2J'\n", "runs with --unsafe-no-fsync");
             assertThat(unzip(bundle))
                     .contains("pharos_build_info", "raft-worker", "sessions/", "--unsafe-no-fsync")

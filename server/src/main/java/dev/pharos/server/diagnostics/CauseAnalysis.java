@@ -26,11 +26,11 @@ import java.util.stream.Stream;
  */
 public final class CauseAnalysis {
     private static final Map<ProblemKind, Cause> CAUSES = Map.of(
-            ProblemKind.ALARM_NOSPACE, new Cause(Window.HOUR, Measure.BYTES_WRITTEN, "KiB in an hour"),
-            ProblemKind.QUOTA_NEARLY_FULL, new Cause(Window.HOUR, Measure.BYTES_WRITTEN, "KiB in an hour"),
-            ProblemKind.MEMORY_NEARLY_FULL, new Cause(Window.HOUR, Measure.WRITES, "writes in an hour"),
-            ProblemKind.CALLS_REJECTED, new Cause(Window.MINUTE, Measure.REJECTED, "refused calls"),
-            ProblemKind.STORE_FILLING, new Cause(Window.MINUTE, Measure.BYTES_WRITTEN, "KiB in a minute"),
+            ProblemKind.ALARM_NOSPACE, new Cause(Window.HOUR, Measure.BYTES_WRITTEN, "KiB in the last hour"),
+            ProblemKind.QUOTA_NEARLY_FULL, new Cause(Window.HOUR, Measure.BYTES_WRITTEN, "KiB in the last hour"),
+            ProblemKind.MEMORY_NEARLY_FULL, new Cause(Window.HOUR, Measure.WRITES, "writes in the last hour"),
+            ProblemKind.CALLS_REJECTED, new Cause(Window.MINUTE, Measure.REJECTED, "rejected calls"),
+            ProblemKind.STORE_FILLING, new Cause(Window.MINUTE, Measure.BYTES_WRITTEN, "KiB in the last minute"),
             ProblemKind.LEASES_LEAK, new Cause(Window.MINUTE, Measure.UNUSED_LEASES, "leases without keys"),
             ProblemKind.HOT_KEY, new Cause(Window.MINUTE, Measure.WATCHES, "watches"));
 
@@ -110,7 +110,7 @@ public final class CauseAnalysis {
 
     private String commandFor(Suspect suspect, ClusterProblem problem, Cure cure) {
         return problem.kind() == ProblemKind.LEASES_LEAK && hasLeaseLimit(suspect)
-                ? "pharos quota clean " + suspect.subject() + " --yes   # when you have stopped its programs"
+                ? "pharos quota clean " + suspect.subject() + " --yes   # after you have stopped the client"
                 : "pharos quota set " + suspect.subject() + " " + cure.flag();
     }
 

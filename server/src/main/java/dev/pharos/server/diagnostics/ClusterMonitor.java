@@ -111,7 +111,7 @@ public final class ClusterMonitor implements AutoCloseable {
             reporter.sample(hasOldData());
             afterSample.run();
         } catch (RuntimeException failure) {
-            LOG.log(System.Logger.Level.WARNING, "a periodic check of this member has failed", failure);
+            LOG.log(System.Logger.Level.WARNING, "a periodic health check of this member failed", failure);
         }
     }
 

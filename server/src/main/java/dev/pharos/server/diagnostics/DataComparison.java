@@ -95,7 +95,7 @@ public final class DataComparison {
                     byHash.computeIfAbsent(hash.hash(), first -> new ArrayList<>())
                             .add(each);
                 } else {
-                    skipped.add(what + "it was compacted at another revision");
+                    skipped.add(what + "the member is compacted at a different revision; try again");
                 }
             } catch (CompletionException failure) {
                 skipped.add(what + CompletionCause.of(failure).getMessage());

@@ -125,7 +125,7 @@ final class HealthSampler {
             try {
                 Files.writeString(backupFile, seconds + "\n");
             } catch (IOException failure) {
-                LOG.log(System.Logger.Level.WARNING, "can't note the time of the last backup: " + failure);
+                LOG.log(System.Logger.Level.WARNING, "cannot save the time of the last backup: " + failure);
             }
         }
         return seconds;

@@ -3,64 +3,57 @@ package dev.pharos.server.diagnostics;
 import java.util.Locale;
 
 /**
- * The problems that the console and {@code pharos doctor} know: what is wrong, the next step, and a command for it.
- * Names in braces stand for a problem's details. The console's {@code zh.js} translates the first two texts.
+ * The problems that the console and {@code pharos doctor} report: a title, the next step, and a command for it.
+ * Names in braces are placeholders for a problem's details. The console's {@code zh.js} translates titles and steps.
  */
 public enum ProblemKind {
     NO_LEADER(
             "The cluster has no leader",
-            "Writes fail until more than half of the voters run and reach each other. Start those that are down. If"
-                    + " they are lost for good, see “Lost quorum” in docs/operate/recovery.md.",
+            "Writes fail until a majority of the voting members can reach each other. Start the members that are down. If they are permanently lost, see “Lost quorum” in docs/operate/recovery.md.",
             "systemctl start pharos   # on each machine whose member is down"),
     QUORUM_AT_RISK(
-            "One more failure stops the cluster: {up} of {voters} voters are up",
-            "Bring back the voters that are down, and don’t restart any other. A cluster needs three voters to survive"
-                    + " a failure; see “Grow” in docs/operate/operations.md.",
+            "The quorum is at risk: only {up} of {voters} voting members are up",
+            "One more failure stops the cluster. Start any members that are down, and do not restart the others. Tolerating a failure takes three voting members; see “Grow” in docs/operate/operations.md.",
             "etcdctl member list -w table"),
     MEMBER_UNREACHABLE(
             "Member {member} is unreachable",
-            "Check that it runs, and that its peer URL {urls} can be reached. If it is lost for good, see “Replace a"
-                    + " dead member” in docs/operate/operations.md.",
+            "Check that the member is running and reachable at {urls}. If it is permanently lost, see “Replace a dead member” in docs/operate/operations.md.",
             "systemctl restart pharos   # on the machine of {member}"),
     MEMBER_NOT_STARTED(
             "Member {member} was added, but has never started",
-            "Start it at {urls}, or remove it:",
+            "Start the member at {urls}, or remove it:",
             "etcdctl member remove {id}"),
     MEMBER_LAGS(
             "Member {member} is {entries} entries behind",
-            "This is normal after a start. If it stays so, check its disk and its network.",
+            "This is normal after a restart. If the lag persists, check the member’s disk and network.",
             "iostat -x 1   # on the machine of {member}"),
     MEMBER_STALLED(
-            "Member {member} is stuck at entry {entry}",
-            "Its clients’ writes fail. Its disk may hang: read its log and that of the kernel, and then restart it.",
+            "Member {member} is stalled at log entry {entry}",
+            "Writes through this member fail. Its disk may be hung. Check the member’s log and the kernel log, then restart the member.",
             "dmesg | tail; systemctl restart pharos   # on the machine of {member}"),
     MEMBER_SILENT(
-            "Member {member} is connected, but doesn’t say how it is",
-            "It may be frozen or overloaded. Check its machine and its log.",
+            "Member {member} is connected, but does not report its status",
+            "The member may be frozen or overloaded. Check its machine and its log.",
             "top -b -n 1 | head -20   # on the machine of {member}"),
     DISK_SLOW(
-            "The disk of {member} takes {millis} ms for a write",
-            "A good one takes less than 10. Stop what else uses it, or give --wal-dir a disk of its own. Until then,"
-                    + " let another member lead, if there is one:",
+            "The disk of {member} takes {millis} ms per write",
+            "A write should take less than 10 ms. Stop other processes that use the disk, or put --wal-dir on a dedicated disk. If this member is the leader, transfer leadership in the meantime.",
             "etcdctl --endpoints {leaderUrl} move-leader {otherId}"),
     NETWORK_SLOW(
             "A round trip from {member} to {peer} takes {millis} ms",
-            "Writes wait for it. Check the network, and whether both machines have processor time to spare. Distant"
-                    + " sites need a cluster each; see docs/operate/sites.md.",
+            "This delays writes. Check the network and the CPU load of both machines. Each distant site needs its own cluster; see docs/operate/sites.md.",
             "ping {host}   # on the machine of {member}"),
     VERSIONS_DIFFER(
             "The members run different versions: {versions}",
-            "This is normal during an upgrade. Finish it, one member at a time:",
+            "This is normal during an upgrade. Upgrade the remaining members, one at a time:",
             "systemctl restart pharos   # after installing the new version"),
     DATA_DIFFERS(
             "The keys of {member} differ from those of {others} at revision {revision}",
-            "Keep a copy of its data directory, and replace it; see “Replace a dead member” in"
-                    + " docs/operate/operations.md.",
+            "Keep a copy of the member’s data directory, then replace the member; see “Replace a dead member” in docs/operate/operations.md.",
             "etcdctl member remove {id}"),
     DATA_DISPUTED(
-            "These members have different keys at revision {revision}, and no side has a majority: {members}",
-            "Replace none of them yet. Start the members that are down, and check again. If no majority agrees, restore"
-                    + " a backup.",
+            "These members have different keys at revision {revision}, and no majority agrees: {members}",
+            "Do not replace any member yet. Start the members that are down, and check again. If there is still no majority, restore a backup.",
             "etcdctl endpoint hashkv --cluster"),
     ALARM_CORRUPT(
             "The members have different data, and requests are rejected",
@@ -68,105 +61,104 @@ public enum ProblemKind {
             "etcdctl endpoint hashkv --cluster"),
     ALARM_NOSPACE(
             "The store is full, and writes are rejected",
-            "Stop the client that fills it, and delete the keys that you don’t need. Then drop the history:",
+            "Stop the client that is filling the store, and delete unneeded keys. Then compact the history:",
             "etcdctl compact $(etcdctl get x -w fields | grep -m1 Revision | cut -d: -f2) --physical"
                     + " && etcdctl alarm disarm"),
     QUOTA_NEARLY_FULL(
             "The store of {member} has reached {percent}% of its quota",
-            "Stop the client that fills it, and delete the keys that you don’t need. Then drop the history:",
+            "Stop the client that is filling the store, and delete unneeded keys. Then compact the history:",
             "etcdctl compact $(etcdctl get x -w fields | grep -m1 Revision | cut -d: -f2) --physical"),
     MEMORY_NEARLY_FULL(
-            "Keys and leases take {percent}% of their memory on {member}",
-            "Stop the client that creates them, delete what you don’t need, and compact. Or raise PHAROS_HEAP.",
+            "Keys and leases use {percent}% of their memory limit on {member}",
+            "Stop the client that creates them, delete unneeded keys and leases, and compact. Or increase PHAROS_HEAP.",
             "pharos top --once --sort keys"),
     STORE_FILLING(
-            "The store of {member} has grown by {kilobytes} KiB in a minute",
-            "At this rate it is full before its history may be compacted. Stop or limit the client that writes so"
-                    + " much:",
+            "The store of {member} grew by {kilobytes} KiB in the last minute",
+            "At this rate, the store will be full before its history can be compacted. Stop or limit the responsible client:",
             "pharos top --once --sort bytesWritten"),
     CALLS_REJECTED(
-            "Member {member} has refused {calls} calls in a minute, because of a quota or for lack of space",
-            "Stop or mend the client, or give it more. The member’s log has the reason after “rejecting writes”.",
-            "pharos top --once --sort refused"),
+            "Member {member} rejected {calls} calls in the last minute because of a quota or lack of space",
+            "Stop or fix the client, or increase its quota. See the member’s log for the reason.",
+            "pharos top --once --sort rejected"),
     LEASES_LEAK(
             "{leases} leases have no keys",
-            "A client probably grants leases, and neither uses nor revokes them. Restart or limit it:",
+            "A client is probably granting leases without using or revoking them. Restart or limit that client:",
             "pharos top --once --sort unusedLeases"),
     HOT_KEY(
-            "Member {member} sends {events} events a second, {watchers} for each write",
-            "Many clients watch a key that changes often. Write it less often, or limit its writes:",
+            "Member {member} sends {events} watch events per second, {watchers} per write",
+            "Many clients watch a key that changes often. Write the key less often, or limit the writes with a quota:",
             "pharos top --once --sort watches"),
     DISK_NEARLY_FULL(
             "The disk of {member} has only {megabytes} MiB left",
             "Free some space. A member stops when its disk is full.",
             "df -h   # on the machine of {member}"),
     BACKUP_MISSING(
-            "No member has sent a backup yet",
-            "Take one at least every day, and keep it on another machine:",
+            "No backup has been taken yet",
+            "Take a backup at least once a day, and store it on another machine:",
             "pharos backup --to DIR"),
     BACKUP_OLD(
             "The last backup is {hours} hours old",
-            "Take one at least every day, and keep it on another machine:",
+            "Take a backup at least once a day, and store it on another machine:",
             "pharos backup --to DIR"),
     CERTIFICATE_EXPIRES(
             "A certificate of {member} expires in {days} days ({use})",
-            "Replace its file. The member loads it without a restart.",
-            "grep -i -e cert -e ca_file /etc/default/pharos   # on the machine of {member}, for the paths"),
+            "Replace the certificate file. The member reloads it without a restart.",
+            "grep -i -e cert -e ca_file /etc/default/pharos   # on the machine of {member}; shows the paths"),
     CERTIFICATE_EXPIRED(
             "A certificate of {member} has expired ({use})",
-            "Replace its file. The member loads it without a restart.",
-            "grep -i -e cert -e ca_file /etc/default/pharos   # on the machine of {member}, for the paths"),
+            "Replace the certificate file. The member reloads it without a restart.",
+            "grep -i -e cert -e ca_file /etc/default/pharos   # on the machine of {member}; shows the paths"),
     PEER_PORT_OPEN(
-            "The peer port of {member} needs no certificate",
-            "Whatever reaches it can bypass all users. Use https peer URLs and --peer-trusted-ca-file.",
-            "editor /etc/default/pharos   # on the machine of {member}, and then restart it"),
+            "The peer port of {member} does not require a certificate",
+            "Anyone who can reach the port can bypass authentication. Use https peer URLs and --peer-trusted-ca-file.",
+            "editor /etc/default/pharos   # on the machine of {member}; then restart the member"),
     CLIENT_PORT_OPEN(
-            "Whatever reaches {member} at {url} may read and change everything",
-            "Set up TLS and users, as docs/operate/security.md shows. The last step is:",
+            "Anyone who can reach {member} at {url} can read and change all data",
+            "Set up TLS and users as described in docs/operate/security.md. The last step is:",
             "etcdctl auth enable"),
     PASSWORDS_IN_CLEAR(
-            "Member {member} takes passwords without TLS at {url}",
+            "Member {member} accepts passwords without TLS at {url}",
             "Use https client URLs with --cert-file and --key-file; see docs/operate/security.md.",
-            "editor /etc/default/pharos   # on the machine of {member}, and then restart it"),
+            "editor /etc/default/pharos   # on the machine of {member}; then restart the member"),
     FLAG_UNSAFE(
             "Member {member} runs with {flag}",
-            "That can cost acknowledged writes or the quorum. Remove the flag, and restart the member:",
+            "This flag risks losing acknowledged writes or the quorum. Remove it, and restart the member:",
             "systemctl restart pharos   # on the machine of {member}"),
     SERVICE_UNAVAILABLE(
-            "No instance of {service} takes calls",
-            "All its instances fail their health checks, or are out of service.",
+            "No instance of {service} accepts calls",
+            "All instances are failing their health checks or are out of service.",
             "pharos services list {service}"),
     SERVICE_VANISHED(
             "{service} has lost its last instance",
-            "Nobody can call it. If that is intended, this notice ends after 15 minutes.",
-            "pharos services watch {service}   # while you start it again"),
+            "The service is unavailable. If this is intended, ignore this warning, which clears after 15 minutes.",
+            "pharos services watch {service}   # while you restart the service"),
     SERVICE_IN_OTHER_SITE(
             "Only another site serves {service}: {sites}",
-            "No instance in this site takes calls, so callers have failed over. Start or repair the local instances.",
+            "No instance in this site accepts calls, so callers have failed over. Start or repair the local instances.",
             "pharos services list {service}"),
     SERVICE_IN_NO_SITE(
-            "No site has an instance of {service} that takes calls",
-            "Calls fail. Start an instance in any of its sites, and check the links between the sites.",
+            "No site has an instance of {service} that accepts calls",
+            "Calls fail. Start an instance in any site of the service, and check the links between the sites.",
             "pharos sites list"),
     DRAINED_SITE_SERVES(
-            "This site is drained, but gets the calls of {service}",
-            "No other site can take them. Do not stop the local instances until another site has some.",
+            "This site is drained, but still receives calls to {service}",
+            "No other site can accept the calls. Keep the local instances running until another site is available.",
             "pharos sites list"),
     LINK_STALE(
-            "The copy of {prefix} from the site {site} is {state}",
-            "Check that this site’s agents with --import run, and that they reach the other site.",
+            "The copy of {prefix} from site {site} is {state}",
+            "Check that this site’s agents with --import are running and can reach the other site.",
             "pharos sites list"),
     PROXY_STOPPED(
             "Proxy {proxy} has stopped reporting",
-            "Start its haproxy-template again. Its HAProxy may still run, with an old configuration.",
+            "Restart haproxy-template. HAProxy may still be running with an outdated configuration.",
             "systemctl start haproxy-template   # on the machine of {proxy}"),
     PROXY_PINNED(
             "Proxy {proxy} is rolled back",
-            "It ignores the registry until you resume it.",
-            "haproxy-template resume   # on the machine of {proxy}, with its flags"),
+            "The proxy ignores the registry until you resume it.",
+            "haproxy-template resume   # on the machine of {proxy}, with the flags of the running process"),
     PROXY_FAILING(
-            "Proxy {proxy} can’t apply the newest changes",
-            "It continues with its last working configuration.",
+            "Proxy {proxy} cannot apply the latest changes",
+            "The proxy keeps its last working configuration.",
             "journalctl -u haproxy-template   # on the machine of {proxy}");
 
     private final String title;

@@ -160,7 +160,7 @@ public final class RevisionTimeline {
             hasReportedFailure = true;
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "can't use " + file + ", so the console may lack the times of old revisions: " + failure);
+                    "cannot read or write " + file + ", so the times of old revisions may be missing: " + failure);
         }
     }
 

@@ -31,19 +31,19 @@ final class ClusterRulesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             "version":"1"        | "version":"2"        | The members run different versions: 1; 2
-            "memoryPercent":79   | "memoryPercent":80   | take 80% of their memory on m1
-            "syncMillis":50 | "syncMillis":51 | 51 ms for a write: etcdctl --endpoints http://m1:1 move-leader 3
+            "memoryPercent":79   | "memoryPercent":80   | use 80% of their memory limit on m1
+            "syncMillis":50 | "syncMillis":51 | 51 ms per write: etcdctl --endpoints http://m1:1 move-leader 3
             {"2":150}            | {"2":151}            | from m1 to m2 takes 151 ms: ping m2
-            "failedProposals":0  | "failedProposals":1  | Member m1 is stuck at entry 0
+            "failedProposals":0  | "failedProposals":1  | Member m1 is stalled at log entry 0
             "sizeInUse":1        | "sizeInUse":80000    | The store of m1 has reached 80% of its quota
             "seconds":60         | "seconds":60,"grownBytes":9000 |
             "events":0           | "events":119000      |
-            "events":0           | "events":120000      | sends 2000 events a second, 200 for each write
+            "events":0           | "events":120000      | sends 2000 watch events per second, 200 per write
             "events":0,"revisions":600 | "events":120000,"revisions":1300 |
-            "hasOldData":false   | "hasOldData":true    | No member has sent a backup yet
+            "hasOldData":false   | "hasOldData":true    | No backup has been taken yet
             0,"hasOldData":false | 1,"hasOldData":true  | The last backup is 71 hours old
             0,"hasOldData":false | 200000000,"hasOldData":true |
-            "openUrls":[]        | "openUrls":["http://0.0.0.0:1"] | Whatever reaches m1 at http://0.0.0.0:1 may read
+            "openUrls":[]        | "openUrls":["http://0.0.0.0:1"] | who can reach m1 at http://0.0.0.0:1 can read
             """)
     void a_report_has_a_problem(String healthy, String changed, String expected) {
         List<ClusterMember> members = LongStream.rangeClosed(1, 3)

@@ -56,7 +56,7 @@ class PeerTrustTest {
                         "--listen-peer-urls=" + own,
                         "--initial-advertise-peer-urls=" + own,
                         "--initial-cluster=one=" + own + ",two=" + peer.peerUrl())))) {
-            awaitWarning(rejected, "a peer refuses this member", peer.peerUrl());
+            awaitWarning(rejected, "a peer rejected the TLS handshake", peer.peerUrl());
         }
     }
 }

@@ -91,7 +91,7 @@ final class ConsoleRouter implements RequestHandler {
             requireMethod(exchange, "POST");
             sessions.addToken(exchange);
             return gateway.orElseThrow(() -> new PageException(
-                            403, "the console can't make changes, because of --enable-grpc-gateway=false"))
+                            403, "the console is read-only because of --enable-grpc-gateway=false"))
                     .begin(exchange, "/" + path);
         }
         requireMethod(exchange, "GET", "HEAD");
@@ -182,7 +182,7 @@ final class ConsoleRouter implements RequestHandler {
                         ByteBuffer.wrap(content).asReadOnlyBuffer(),
                         ByteBuffer.wrap(gzipped.toByteArray()).asReadOnlyBuffer());
             } catch (IOException unreadable) {
-                throw new UncheckedIOException("can't read the console's file " + name, unreadable);
+                throw new UncheckedIOException("cannot read the console file " + name, unreadable);
             }
         }
     }

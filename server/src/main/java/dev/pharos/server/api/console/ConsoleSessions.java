@@ -68,7 +68,7 @@ final class ConsoleSessions {
         RequestHead head = exchange.head();
         if (head.header(CSRF_HEADER).isEmpty()
                 || !head.header("Sec-Fetch-Site").orElse("same-origin").equals("same-origin")) {
-            throw new PageException(403, "only the console's own page may use this path; programs use /v3/");
+            throw new PageException(403, "this path is reserved for the web console; other clients must use /v3/");
         }
     }
 
@@ -151,13 +151,13 @@ final class ConsoleSessions {
                 } else if (request.isPresent()) {
                     authenticate(exchange, request.get());
                 } else {
-                    reject(exchange, 400, "a login is JSON with a name and a password");
+                    reject(exchange, 400, "the body must be a JSON object with the fields name and password");
                 }
             }
 
             @Override
             protected void onTooLarge(long atLeastBytes) {
-                reject(exchange, 413, "the name or the password is too long");
+                reject(exchange, 413, "the user name or password is too long");
             }
         };
     }

@@ -125,7 +125,7 @@ final class PageResponder implements AutoCloseable {
 
             @Override
             protected void onTooLarge(long atLeastBytes) {
-                String advice = "the console edits files of up to 256 KiB; use pharos config push";
+                String advice = "the file exceeds the console's limit of 256 KiB; use pharos config push";
                 reject(exchange, "", new PageException(413, advice));
             }
         };
@@ -150,10 +150,10 @@ final class PageResponder implements AutoCloseable {
         };
         try {
             if (!PAGES_OF_COMMANDS.contains(request.getPage())) {
-                throw new PageException(404, "this call has only the pages " + String.join(", ", PAGES_OF_COMMANDS));
+                throw new PageException(404, "unknown page; valid pages are " + String.join(", ", PAGES_OF_COMMANDS));
             }
             if (request.getSerializedSize() > MAX_TARGET_CHARS) {
-                throw new PageException(414, "the parameters may have " + MAX_TARGET_CHARS + " bytes at most");
+                throw new PageException(414, "the parameters exceed the limit of " + MAX_TARGET_CHARS + " bytes");
             }
             pageQueue.submit(tenant, REQUEST_OVERHEAD_BYTES + (long) request.getSerializedSize(), rendering);
         } catch (PageException rejected) {
@@ -168,7 +168,7 @@ final class PageResponder implements AutoCloseable {
         // A mistyped filter would make Prometheus scrape everything.
         if (!Set.of("service", "port", "folder")
                 .containsAll(exchange.head().query().parameters().keySet())) {
-            throw new PageException(400, "the only parameters here are service, port and folder");
+            throw new PageException(400, "unknown parameter; valid parameters are service, port and folder");
         }
         serve(exchange, identified, prometheusQueue, (caller, viewer) -> {
             awaitCurrentData();
@@ -178,14 +178,14 @@ final class PageResponder implements AutoCloseable {
     }
 
     private void awaitCurrentData() throws InterruptedException {
-        String unsure = "this member can't confirm that it knows the current instances";
+        String unsure = "this member cannot confirm that its list of instances is up to date";
         if (member.status().leader() == 0) {
             throw new PageException(503, unsure + ": it has no leader");
         }
         try {
             member.reads().confirm().get(10, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException unconfirmed) {
-            throw new PageException(503, unsure + ": a quorum doesn't answer");
+            throw new PageException(503, unsure + ": a quorum did not respond");
         }
     }
 
@@ -195,7 +195,7 @@ final class PageResponder implements AutoCloseable {
         if (exchange.target().length() > MAX_TARGET_CHARS || query.count() > MAX_PARAMETERS) {
             throw new PageException(
                     414,
-                    "the console takes addresses of up to " + MAX_TARGET_CHARS + " characters and " + MAX_PARAMETERS
+                    "the URL is limited to " + MAX_TARGET_CHARS + " characters and " + MAX_PARAMETERS
                             + " parameters");
         }
         Map<String, String> parameters = new TreeMap<>();
@@ -261,15 +261,15 @@ final class PageResponder implements AutoCloseable {
             EtcdError error = rejected.error();
             if (error.wantsNewToken() || error == EtcdError.USER_EMPTY || error == EtcdError.AUTH_FAILED) {
                 return new PageException(
-                        401, "log in, or send a user's password or auth token (" + error.message() + ")");
+                        401, "authentication required; log in, or send a password or auth token (" + error.message() + ")");
             }
             return new PageException(error == EtcdError.COMPACTED ? 410 : 503, error.message());
         }
         if (failure instanceof BackendClosedException) {
             return new PageException(503, "the console is busy; try again");
         }
-        LOG.log(System.Logger.Level.ERROR, "can't render a page of the console", failure);
-        return new PageException(500, "the page failed; the member's log says why");
+        LOG.log(System.Logger.Level.ERROR, "cannot render a console page", failure);
+        return new PageException(500, "cannot render the page; see the member's log for the reason");
     }
 
     private void audit(HttpServerExchange exchange, String user, String result) {

@@ -236,7 +236,7 @@ final class PageStreams implements AutoCloseable {
             } catch (PageException | RequestRejectedException | BackendClosedException explainedToTheNextRequest) {
                 end();
             } catch (RuntimeException bug) {
-                LOG.log(System.Logger.Level.ERROR, "can't refresh a page of the console", bug);
+                LOG.log(System.Logger.Level.ERROR, "cannot refresh a console page", bug);
                 end();
             }
             refreshedNanos = System.nanoTime();
@@ -291,7 +291,7 @@ final class PageStreams implements AutoCloseable {
             if (isOver || !account.tryCharge(Math.max(MIN_STREAM_BYTES, exchange.headBytes()))) {
                 exchange.respond(ResponseSender.error(new PageException(
                         503,
-                        account.tenant() + " has too many open pages on this member; close some, or use another one")));
+                        account.tenant() + " has too many open pages; close some pages, or use another member")));
                 return;
             }
             openStreams.add(account.tenant());

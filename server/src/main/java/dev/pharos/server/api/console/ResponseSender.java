@@ -38,7 +38,7 @@ final class ResponseSender {
     }
 
     static PageException outOfMemory() {
-        return new PageException(503, "the console has no memory for this answer; try again");
+        return new PageException(503, "not enough memory for this response; try again");
     }
 
     /** @throws PageException if the budget is used up */

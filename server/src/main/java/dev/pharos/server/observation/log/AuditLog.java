@@ -91,7 +91,7 @@ public final class AuditLog implements AutoCloseable {
 
     private void offer(String line) {
         if (!queue.offer(line)) {
-            reportLoss(1, "the disk doesn't keep up");
+            reportLoss(1, "the queue is full because the disk is too slow");
         }
     }
 
@@ -107,7 +107,7 @@ public final class AuditLog implements AutoCloseable {
     private void reportLoss(long records, String reason) {
         onLost.accept(records);
         if (lossLog.eventsToLog() > 0) {
-            log.error("records of the audit log are lost").with("error", reason).write();
+            log.error("dropped audit log records").with("error", reason).write();
         }
     }
 

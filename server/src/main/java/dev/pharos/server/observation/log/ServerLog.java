@@ -81,7 +81,7 @@ public final class ServerLog implements AutoCloseable {
         }
         ServerLog log = new ServerLog(options.level(), options.format(), sinks, clock);
         if (options.outputs().contains("systemd/journal")) {
-            log.warn("systemd/journal writes to standard error").write();
+            log.warn("the log output systemd/journal is not supported; using stderr").write();
         }
         return log;
     }
@@ -197,7 +197,7 @@ public final class ServerLog implements AutoCloseable {
     private String droppedLine(long count) {
         StringBuilder text = new StringBuilder();
         LogLine.Head head =
-                head(LogLevel.WARN, "dropped log lines, the output was not read in time", "log/ServerLog.java");
+                head(LogLevel.WARN, "dropped log lines because the output is too slow", "log/ServerLog.java");
         new LogLine(head, format, (level, encoded) -> text.append(encoded))
                 .with("count", count)
                 .write();

@@ -3,11 +3,11 @@ package dev.pharos.server.observation.metrics;
 /** Metrics of incoming connections and their limits. etcd has no metrics for this, so the names are our own. */
 public final class ConnectionMetrics extends MetricRegistry {
     private final LabelledMetric<Gauge> open =
-            gauges("pharos_connections", "Open connections, by the kind of the remote side.", "from");
+            gauges("pharos_connections", "Open connections, by origin (clients or members).", "from");
     private final LabelledMetric<Gauge> limits =
             gauges("pharos_connections_limit", "Limit of open connections.", "from");
     private final LabelledMetric<Counter> rejected =
-            counters("pharos_connections_rejected_total", "Connections refused because of the limit.", "from");
+            counters("pharos_connections_rejected_total", "Connections rejected because of the limit.", "from");
 
     /** The metrics of the connections from one kind of peer, such as clients. */
     public record ConnectionCounts(Gauge open, Gauge limit, Counter rejected) {}

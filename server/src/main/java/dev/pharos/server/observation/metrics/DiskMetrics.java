@@ -18,13 +18,13 @@ public final class DiskMetrics extends MetricRegistry {
             "Time to stream a snapshot.",
             Buckets.exponential(0.01, 2, 17));
     public final Gauge lastBackup =
-            gauge("pharos_backup_last_timestamp_seconds", "When this member last sent a backup; 0 if it never has.");
+            gauge("pharos_backup_last_timestamp_seconds", "Unix time of the last backup from this member, or 0.");
     public final Gauge freeBytes = gauge(
-            "pharos_disk_free_bytes", "Free space on the disk of the data directory, or of the log if that has less.");
-    public final Gauge sizeBytes = gauge("pharos_disk_size_bytes", "Size of that disk.");
+            "pharos_disk_free_bytes", "Free space on the data disk or the WAL disk, whichever has less.");
+    public final Gauge sizeBytes = gauge("pharos_disk_size_bytes", "Size of the data disk or the WAL disk, whichever has less free space.");
     public final Gauge restorableUntil = gauge(
             "pharos_backup_restorable_timestamp_seconds",
-            "The latest moment that a continuous backup can restore, as it last told this member; otherwise 0.");
+            "Latest Unix time that the continuous backup can restore, as reported to this member, or 0.");
     public final Histogram snapshotRecordSync =
             histogram("etcd_snap_fsync_duration_seconds", "Time to sync a snapshot's record to disk.", DISK_BUCKETS);
     public final Histogram snapshotRecordSave = histogram(

@@ -69,7 +69,7 @@ public final class LabelledMetric<T extends Instrument> {
 
     private String text(String... values) {
         if (values.length != names.size()) {
-            throw new IllegalArgumentException("values " + Arrays.toString(values) + " for labels " + names);
+            throw new IllegalArgumentException("values " + Arrays.toString(values) + " do not match labels " + names);
         }
         return Arrays.stream(nameOrder)
                 .mapToObj(i -> names.get(i) + "=\"" + escape(values[i]) + "\"")

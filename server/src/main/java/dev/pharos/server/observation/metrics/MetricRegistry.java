@@ -150,7 +150,7 @@ class MetricRegistry {
             } catch (RuntimeException e) {
                 // A failed or closed source must not hide the other metrics.
                 out.setLength(start);
-                LOG.log(Level.DEBUG, () -> "no value for " + name, e);
+                LOG.log(Level.DEBUG, () -> "cannot read the metric " + name, e);
             }
         }
     }

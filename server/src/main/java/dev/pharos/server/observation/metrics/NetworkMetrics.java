@@ -19,7 +19,7 @@ public final class NetworkMetrics extends MetricRegistry {
             "To");
     private final LabelledMetric<Gauge> known = gauges(
             "etcd_network_known_peers",
-            "1 for each member, this one included; 0 for those removed.",
+            "1 for each member, including this member; 0 for removed members.",
             "Local",
             "Remote");
     private final LabelledMetric<Gauge> active =

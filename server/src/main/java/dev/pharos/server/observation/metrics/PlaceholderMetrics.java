@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The metrics of etcd that this server doesn't record. They exist for dashboards and alerts, and stay empty. */
 final class PlaceholderMetrics extends MetricRegistry {
-    private static final String UNUSED = "Always empty: this server doesn't have this feature.";
+    private static final String UNUSED = "Always empty: Pharos does not have this feature.";
 
     PlaceholderMetrics() {
         for (String phase : List.of("rebalance", "spill", "write")) {

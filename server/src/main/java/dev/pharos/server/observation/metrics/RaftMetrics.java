@@ -2,7 +2,7 @@ package dev.pharos.server.observation.metrics;
 
 /** Metrics of Raft: leadership, proposals and linearizable reads. */
 public final class RaftMetrics extends MetricRegistry {
-    public final Gauge hasLeader = gauge("etcd_server_has_leader", "1 while this member knows a leader.");
+    public final Gauge hasLeader = gauge("etcd_server_has_leader", "1 while this member has a leader.");
     public final Gauge isLeader = gauge("etcd_server_is_leader", "1 while this member is the leader.");
     public final Gauge isLearner = gauge("etcd_server_is_learner", "1 while this member is a learner.");
     public final Counter leaderChangesSeen =
@@ -22,7 +22,7 @@ public final class RaftMetrics extends MetricRegistry {
     public final Counter learnerPromoteSuccesses =
             counter("etcd_server_learner_promote_successes", "Learners promoted by this leader.");
     public final LabelledMetric<Counter> learnerPromoteFailures =
-            counters("etcd_server_learner_promote_failures", "Promotions refused by this leader.", "Reason");
+            counters("etcd_server_learner_promote_failures", "Promotions rejected by this leader.", "Reason");
     public final Gauge snapshotApplyInProgress =
             gauge("etcd_server_snapshot_apply_in_progress_total", "1 while a received snapshot replaces the store.");
 }

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 public final class ServerInfoMetrics extends MetricRegistry {
     public final Gauge quotaBackendBytes =
             gauge("etcd_server_quota_backend_bytes", "Size limit of the store in bytes.");
-    public final Gauge keyMemory = gauge("pharos_key_memory_bytes", "Heap that the key index and the leases use.");
-    public final Gauge keyMemoryLimit = gauge("pharos_key_memory_limit_bytes", "Heap that they may use.");
+    public final Gauge keyMemory = gauge("pharos_key_memory_bytes", "Heap used by the key index and the leases.");
+    public final Gauge keyMemoryLimit = gauge("pharos_key_memory_limit_bytes", "Heap limit for keys and leases.");
     public final Gauge authRevision = gauge("etcd_debugging_auth_revision", "Revision of the authentication store.");
     private final LabelledMetric<Gauge> memory =
-            gauges("pharos_memory_bytes", "Heap that a part of the memory plan uses.", "part");
+            gauges("pharos_memory_bytes", "Heap used by a part of the memory plan.", "part");
     private final LabelledMetric<Gauge> memoryLimits =
-            gauges("pharos_memory_limit_bytes", "Heap that the part may use.", "part");
+            gauges("pharos_memory_limit_bytes", "Heap limit of a part of the memory plan.", "part");
     private final LabelledMetric<Gauge> versions =
             gauges("etcd_server_version", "1 for the version of this server.", "server_version");
     private final LabelledMetric<Gauge> ids =

@@ -106,7 +106,7 @@ public final class ServerMetrics {
             beforeScrape.run();
         } catch (RuntimeException failure) {
             // The store may have been compacted or replaced. The other metrics matter more.
-            System.getLogger(ServerMetrics.class.getName()).log(Level.DEBUG, "some metrics are old", failure);
+            System.getLogger(ServerMetrics.class.getName()).log(Level.DEBUG, "cannot update some metrics", failure);
         }
         return registry.text();
     }

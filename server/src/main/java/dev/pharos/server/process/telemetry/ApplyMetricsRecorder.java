@@ -86,8 +86,8 @@ public final class ApplyMetricsRecorder implements ApplyListener {
             if (!alarm.equals(lastRaised)) {
                 lastRaised = alarm;
                 String effect = request.getAlarm() == AlarmType.NOSPACE
-                        ? "puts and new leases are refused; delete keys and compact, or raise the quota"
-                        : "requests for keys are refused until the alarm is disarmed";
+                        ? "puts and new leases are rejected; delete keys and compact, or raise the quota"
+                        : "requests for keys are rejected until the alarm is disarmed";
                 describe(log.warn("alarm raised"), request)
                         .with("effect", effect)
                         .write();

@@ -117,7 +117,7 @@ public final class MetricsBindings {
                     log);
         } catch (IOException failure) {
             throw new SecuritySetupException(
-                    "--audit-log", "create its directory and allow writing: " + failure, failure);
+                    "--audit-log", "cannot open the file; check that its directory exists and is writable: " + failure, failure);
         }
     }
 

@@ -24,7 +24,7 @@ public final class OverloadLog {
             long count = throttle.eventsToLog();
             if (count > 0) {
                 log.warn("a tenant has used up its share of the memory for calls, watches and responses;"
-                                + " it must end some, or PHAROS_HEAP must grow")
+                                + " reduce its concurrent calls and watches, or increase PHAROS_HEAP")
                         .with("tenant", tenant.toString())
                         .with("rejections", count)
                         .write();
@@ -42,7 +42,7 @@ public final class OverloadLog {
         return heldBytes -> {
             long connections = throttle.eventsToLog();
             if (connections > 0) {
-                log.warn("refused connections that send much and complete nothing")
+                log.warn("rejected connections whose incomplete messages used too much memory")
                         .with("from", source)
                         .with("connections", connections)
                         .with("bytes-of-last", heldBytes)

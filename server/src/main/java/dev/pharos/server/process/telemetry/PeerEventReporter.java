@@ -92,9 +92,9 @@ public final class PeerEventReporter implements PeerListener {
     public void handshakeFailed(long member, PeerUrl url, String reason) {
         if (handshakeLogs.computeIfAbsent(member, first -> new LogThrottle()).eventsToLog() > 0) {
             String message = reason.contains("Received fatal alert")
-                    ? "a peer refuses this member in TLS; its log says why. Check this member's --peer-cert-file"
+                    ? "a peer rejected the TLS handshake; see the peer's log, and check this member's --peer-cert-file"
                             + " against the peer's --peer-trusted-ca-file and --peer-cert-allowed flags"
-                    : "TLS with a peer failed; check that it serves https at this URL, with a certificate for"
+                    : "the TLS handshake with a peer failed; check that it serves https at this URL, with a certificate for"
                             + " that host from a CA in this member's --peer-trusted-ca-file";
             log.warn(message)
                     .with("remote-peer-id", Long.toHexString(member))
@@ -106,7 +106,7 @@ public final class PeerEventReporter implements PeerListener {
 
     @Override
     public void invalidPeerUrl(long member, String reason) {
-        log.warn("a peer address cannot be used")
+        log.warn("invalid peer URL")
                 .with("remote-peer-id", Long.toHexString(member))
                 .with("error", reason)
                 .write();

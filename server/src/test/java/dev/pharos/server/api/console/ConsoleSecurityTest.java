@@ -244,7 +244,7 @@ class ConsoleSecurityTest {
     void a_filter_is_short() {
         String filter = IntStream.range(0, 21).mapToObj(term -> "z" + term).collect(Collectors.joining("+"));
 
-        assertThat(root.get("/ui/api/services?filter=" + filter).body()).contains("a filter may have 20 words");
+        assertThat(root.get("/ui/api/services?filter=" + filter).body()).contains("a filter is limited to 20 words");
     }
 
     @Test

@@ -50,7 +50,7 @@ class ServerLogTest {
         while (text.indexOf("\"count\":", Math.max(0, text.length() - 2 * buffer.length)) < 0) {
             text.append(new String(buffer, 0, reader.read(buffer), UTF_8));
         }
-        assertThat(text.toString()).contains("dropped log lines, the output was not read in time\",\"count\":");
+        assertThat(text.toString()).contains("dropped log lines because the output is too slow\",\"count\":");
         long lines = text.toString()
                 .lines()
                 .filter(line -> line.contains("\"msg\":\"line "))

@@ -83,9 +83,9 @@ class ChangesTest {
         assertThat(browser.text()).doesNotContain("Drain");
         browser.click("Allow changes");
         browser.click("Drain");
-        browser.awaitText("Undo automatically");
+        browser.awaitText("Expire the override");
         browser.run("location.hash += '&filter=1'");
-        browser.awaitNoText("Undo automatically");
+        browser.awaitNoText("Expire the override");
         browser.click("Previous revision");
         browser.awaitText("Back to now");
         browser.awaitNoText("Drain");
@@ -123,14 +123,14 @@ class ChangesTest {
         browser.assertAccessible();
         browser.screenshot("services-drain");
         browser.confirm("Apply");
-        browser.awaitMatch("draining set by an operator: new disk ends in [12] h");
+        browser.awaitMatch("draining set by an operator: new disk expires in [12] h");
         Await.until(() -> seen.get().equals("[draining 30, up 100]"), seen);
 
         browser.clickInRow("10.0.5.2", "Maintenance");
-        browser.awaitText("No other instance on this page takes calls");
+        browser.awaitText("No other instance on this page accepts calls");
         browser.confirm("Apply");
         browser.click("Overview");
-        browser.awaitText("No instance of carts takes calls");
+        browser.awaitText("No instance of carts accepts calls");
         browser.click("Show the instances");
         browser.clickInRow("10.0.5.1", "Reset");
         browser.confirm("Reset");
@@ -158,12 +158,12 @@ class ChangesTest {
                         .withLease(shop.client.leases().grant(Duration.ofSeconds(4))));
         browser.awaitText(
                 "10.0.6.1:8080 left",
-                "by-hand removed by hand",
+                "by-hand removed manually",
                 "evicted lease revoked",
                 "crashed lease expired",
                 "No instance is registered");
 
-        browser.clickInRow("10.0.6.1:8080", "Show the moment before");
+        browser.clickInRow("10.0.6.1:8080", "Show the previous state");
         browser.awaitMatch("Back to now .* 10.0.6.1:8080 \\S+ http=8080 draining");
         browser.assertAccessible();
         browser.screenshot("services-past");
@@ -195,7 +195,7 @@ class ChangesTest {
         browser.open(url, "keys?key=story&revision=" + first);
         browser.awaitText("once upon a time");
         shop.client.kv().compact(second);
-        browser.awaitText("This moment can’t be shown", "has been compacted");
+        browser.awaitText("Cannot show this point in time", "has been compacted");
         browser.click("Back to now");
         browser.awaitText("happily ever after");
     }
@@ -209,13 +209,13 @@ class ChangesTest {
         openForChanges("keys?prefix=mishap/");
         browser.run("location.hash += '&revision=' + arguments[0]", mistake);
         browser.click("Undo this revision");
-        browser.awaitMatch("mishap/a is created again mishap/b is not restored: it was changed again");
-        browser.confirm("Write back");
+        browser.awaitMatch("mishap/a is recreated mishap/b is not restored: it was changed again");
+        browser.confirm("Undo");
         assertThat(List.of(shop.valueOf("mishap/a"), shop.valueOf("mishap/b"))).containsExactly("1", "2");
 
         browser.click("Reset to this revision");
         browser.awaitMatch("mishap/a is deleted mishap/b is deleted");
-        browser.confirm("Write back");
+        browser.confirm("Undo");
         assertThat(shop.client.kv().get(Get.prefix("mishap/")).keyValues()).isEmpty();
     }
 
@@ -237,8 +237,8 @@ class ChangesTest {
             browser.confirm("Publish");
 
             browser.type("Application", "orders");
-            browser.click("Ask for the status");
-            browser.awaitMatch("refused settings/orders.yml: days must be a whole number");
+            browser.click("Request status");
+            browser.awaitMatch("rejected settings/orders.yml: days must be a whole number");
             browser.awaitText("a mistake");
             browser.click("Version 1");
             browser.assertAccessible();
@@ -292,7 +292,7 @@ class ChangesTest {
         browser.awaitText(" " + holder.fencingToken() + " ", "waiter 1");
 
         browser.click("Release");
-        browser.awaitText("Do this only if the process is gone");
+        browser.awaitText("Do this only if the process is dead");
         browser.click("I have checked");
         browser.confirm("End the session");
 
@@ -332,7 +332,7 @@ class ChangesTest {
 
         browser.click("Delete");
         browser.confirm("Delete");
-        browser.awaitText("This key doesn’t exist");
+        browser.awaitText("This key does not exist");
         browser.click("Revision " + created);
         browser.click("Restore this value");
         browser.confirm("Restore");
@@ -340,7 +340,7 @@ class ChangesTest {
 
         browser.awaitText("Lease none");
         browser.run("[...document.querySelectorAll('button')].find(each => each.innerText === 'Lease').click()");
-        browser.type("A new lease, with this many seconds", "600");
+        browser.type("TTL of a new lease, in seconds", "600");
         browser.confirm("Apply");
         browser.click(
                 Long.toHexString(shop.client.kv().get("100%/订单").orElseThrow().lease()));

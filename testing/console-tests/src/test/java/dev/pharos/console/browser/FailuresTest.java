@@ -29,7 +29,7 @@ class FailuresTest {
             String beforeTheKill;
             try (ChildJvm process = ChildJvm.takeOver(victim)) {
                 browser.open(cluster.member(1).clientUrl(), "overview");
-                browser.awaitText("The cluster is healthy", "3 / 3 1 may fail");
+                browser.awaitText("The cluster is healthy", "3 / 3 failures tolerated: 1");
                 Await.until(
                         () -> {
                             IntStream.range(0, 20).forEach(i -> shop.valueOf("config/orders/database"));
@@ -48,12 +48,12 @@ class FailuresTest {
             browser.screenshot("overview-member-down");
 
             cluster.member(0).stop();
-            browser.awaitText("The cluster has no leader", "what you see may be out of date", "no quorum");
+            browser.awaitText("The cluster has no leader", "the data may be out of date", "no quorum");
             browser.screenshot("overview-no-quorum");
             browser.click("Services");
-            browser.awaitText("payments", "what you see may be out of date");
+            browser.awaitText("payments", "the data may be out of date");
             browser.open(cluster.member(1).clientUrl(), "overview?time=" + beforeTheKill);
-            browser.awaitText("No problem is known at this moment", "3 / 3");
+            browser.awaitText("No known problems at this time", "3 / 3");
             browser.click("Back to now");
 
             cluster.member(0).start();
@@ -73,7 +73,7 @@ class FailuresTest {
             try (ChildJvm process = ChildJvm.takeOver(own)) {
                 Await.until(() -> servesConsole(own), () -> "the member doesn't start");
                 browser.open(own.clientUrl(), "keys?key=greeting");
-                browser.awaitText("This key doesn’t exist");
+                browser.awaitText("This key does not exist");
                 browser.awaitNoText("no leader");
                 shop.client.kv().put("greeting", "hello");
                 browser.awaitMatch("hello .* seconds ago created");
@@ -84,10 +84,10 @@ class FailuresTest {
                 process.kill();
             }
             browser.awaitText(
-                    "Not connected", "No answer from this member since", "Try another member: http://", "hello");
+                    "Not connected", "No response from this member since", "Try another member: http://", "hello");
 
             own.start();
-            browser.awaitNoText("No answer");
+            browser.awaitNoText("No response");
             shop.client.kv().put("greeting", "welcome back");
             browser.awaitMatch("welcome back .* ago created");
             assertThat(browser.errors()).isEmpty();
@@ -115,7 +115,7 @@ class FailuresTest {
                 LocalCluster cluster = LocalCluster.start(folder.resolve("data"), flags);
                 Shop shop = new Shop(cluster.endpoint())) {
             browser.open(cluster.clientUrl(), "overview");
-            browser.awaitMatch("A certificate of \\S+ expires in \\d+ days \\(server for peers\\) Replace its file");
+            browser.awaitMatch("A certificate of \\S+ expires in \\d+ days \\(server for peers\\) Replace the certificate file");
             assertThatThrownBy(() -> IntStream.range(0, 100)
                             .forEach(i -> shop.client.kv().put("big", "x".repeat(50_000))))
                     .hasMessageContaining("space exceeded");

@@ -37,13 +37,13 @@ class ScaleTest {
                 long revision = fill(shop, tenant, "new");
                 half = tenant == FOLDERS / 2 - 1 ? revision : half;
             }
-            browser.awaitText("1,000,000 in all", "t0199/ 1,000");
+            browser.awaitText("1,000,000 total", "t0199/ 1,000");
             browser.click("Next page");
             browser.click("t0200/");
-            browser.awaitText("1,000 in all", "user-0199");
+            browser.awaitText("1,000 total", "user-0199");
 
             browser.open(cluster.clientUrl(), "keys?revision=" + half + "&prefix=tenants/t0499/");
-            browser.awaitText("1,000 in all");
+            browser.awaitText("1,000 total");
             browser.open(cluster.clientUrl(), "coordination");
             browser.awaitText("locks/daily-report", "queues/mail", "topics/prices");
             browser.click("Keys");

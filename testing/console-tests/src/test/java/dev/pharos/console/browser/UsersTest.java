@@ -36,7 +36,7 @@ class UsersTest {
             enableAuth(shop.client);
             browser.open(cluster.clientUrl(), "access");
             browser.logIn("root", "wrong");
-            browser.awaitText("The name or the password is wrong");
+            browser.awaitText("Incorrect user name or password");
             browser.assertAccessible();
             browser.screenshot("login");
             browser.logIn("root", "secret");
@@ -97,7 +97,7 @@ class UsersTest {
             browser.type("Key", prefix);
             browser.confirm("Apply");
         }
-        browser.click("Revoke keys that begin with discovery/payments/ from checkout");
+        browser.click("Revoke keys with prefix discovery/payments/ from checkout");
         browser.confirm("Revoke");
         browser.click("New user");
         browser.type("Name", "ada");
@@ -108,7 +108,7 @@ class UsersTest {
         browser.confirm("Apply");
         browser.type("User", "ada");
         browser.type("Key", "config/orders/database", Keys.ENTER);
-        browser.awaitText("may read through the role checkout", "may not write no role grants it");
+        browser.awaitText("may read through the role checkout", "may not write not granted by any role");
         browser.awaitNoText("Done:");
         browser.assertAccessible();
         browser.screenshot("access-root");
@@ -121,9 +121,9 @@ class UsersTest {
         browser.confirm("Apply");
         browser.awaitText("draining set by an operator");
         browser.click("Overview");
-        browser.awaitText("needs no certificate", "Keys 6");
+        browser.awaitText("does not require a certificate", "Keys 6");
         browser.click("Locks and elections");
-        browser.awaitText("Nobody holds a lock");
+        browser.awaitText("There are no active locks");
         browser.click("Leases");
         // The instances of all services share one lease, which Ada can't see because it has keys of other services.
         browser.awaitText("config/orders/features");
@@ -185,7 +185,7 @@ class UsersTest {
             cluster.followers().get(0).stop();
             browser.open(url, "overview");
             browser.logIn("root", "wrong");
-            browser.awaitText("The name or the password is wrong");
+            browser.awaitText("Incorrect user name or password");
             browser.logIn("root", "secret");
             browser.awaitText("The cluster has no leader", "Log out (root)");
         }

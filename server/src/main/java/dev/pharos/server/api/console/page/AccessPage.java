@@ -119,7 +119,7 @@ final class AccessPage {
             return Optional.empty();
         }
         if (!request.viewer().isRoot() && !name.equals(request.viewer().user())) {
-            throw new PageException(403, "only a user with the role root may check the permissions of other users");
+            throw new PageException(403, "checking the permissions of another user requires the root role");
         }
         Optional<User> user = findUser(name);
         JsonBuilder json = new JsonBuilder().with("userExists", user.isPresent());

@@ -73,7 +73,7 @@ final class ConfigPage {
     private ConfigState read() {
         if (!Stream.of(folder.prefix(), folder.versions(), folder.contents())
                 .allMatch(prefix -> request.viewer().may(Access.READ, range(prefix)))) {
-            throw new IllegalStateException("this page needs the grant read on " + folder.prefix() + ", "
+            throw new IllegalStateException("this page requires read permission on " + folder.prefix() + ", "
                     + folder.versions() + " and " + folder.contents());
         }
         Set<String> contents = new HashSet<>();
@@ -96,7 +96,7 @@ final class ConfigPage {
     }
 
     private static IllegalStateException tooLarge() {
-        return new IllegalStateException("that is too much for the console; use pharos config");
+        return new IllegalStateException("the configuration is too large for the console; use pharos config");
     }
 
     private static KeyRange range(String prefix) {

@@ -45,21 +45,21 @@ final class DoctorPage {
                 ClusterProblem.warning(ProblemKind.MEMBER_SILENT, Map.of("member", cluster.nameOf(member.id())))));
         monitor.statuses().forEach((id, status) -> {
             if (status.report().isEmpty()) {
-                skipped.add("the disk, the space and the settings of " + cluster.nameOf(id) + ", which is etcd");
+                skipped.add("the disk, storage and settings of " + cluster.nameOf(id) + ", which runs etcd");
             }
         });
         if (!json.has("services")) {
-            skipped.add("some services: there are too many to read in time");
+            skipped.add("some services: reading the registry timed out");
         }
         if (!request.viewer().isRoot()) {
-            skipped.add("the members' data, and the services that this user may not read: these need the role root");
+            skipped.add("the members' data, and services that this user may not read: the root role is required");
         } else if (cluster.members().size() > 1) {
             Optional<DataComparison.Result> data = request.text("quick").isEmpty() && silent.isEmpty()
                     ? request.sources().data().get(COMPARISON_WAIT)
                     : Optional.of(new DataComparison.Result(List.of(), List.of("the members' data"), 0));
             data.ifPresent(result -> problems.addAll(0, result.problems()));
             skipped.addAll(
-                    data.map(DataComparison.Result::skipped).orElse(List.of("the members' data: it takes long")));
+                    data.map(DataComparison.Result::skipped).orElse(List.of("the members' data: comparison still running")));
             json.with("isComparing", data.isEmpty());
         }
         CauseAnalysis analysis = new CauseAnalysis(

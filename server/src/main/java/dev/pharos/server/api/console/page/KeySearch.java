@@ -28,7 +28,7 @@ final class KeySearch {
         this.keys = request.keys();
         this.text = request.key("text").toByteArray();
         if (text.length == 0 || text.length > MAX_TEXT_BYTES) {
-            throw new PageException(400, "the text to search for must have 1 to " + MAX_TEXT_BYTES + " bytes");
+            throw new PageException(400, "the search string must be 1 to " + MAX_TEXT_BYTES + " bytes long");
         }
         for (int i = 0; i < text.length; i++) {
             text[i] = toLowerCase(text[i]);

@@ -67,7 +67,7 @@ final class LeasesPage {
         } catch (NumberFormatException malformed) {
             throw new PageException(
                     400,
-                    "a lease id has up to 16 hexadecimal digits, such as 694d9b3ce2a4f50c; \"" + text + "\" isn't one");
+                    "invalid lease ID \"" + text + "\": expected up to 16 hexadecimal digits, such as 694d9b3ce2a4f50c");
         }
     }
 

@@ -104,7 +104,7 @@ public final class PageRenderer {
         Page page = PAGES.get(name);
         if (page == null) {
             throw new PageException(
-                    404, "there is no such page; the pages are " + String.join(", ", new TreeSet<>(PAGES.keySet())));
+                    404, "unknown page; valid pages are " + String.join(", ", new TreeSet<>(PAGES.keySet())));
         }
         try (Account account = accountOf(viewer)) {
             return render(page, new PageRequest(sources, parameters, viewer, account, TIME_LIMIT));

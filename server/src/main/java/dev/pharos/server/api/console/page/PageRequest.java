@@ -56,11 +56,11 @@ final class PageRequest {
         long revision = wanted.orElse(view.revision());
         if (revision > view.revision() || revision < 1) {
             throw new PageException(
-                    404, "there is no revision " + revision + "; the newest one of this member is " + view.revision());
+                    404, "revision " + revision + " does not exist; this member is at revision " + view.revision());
         }
         if (revision < view.compactRevision()) {
             throw new PageException(
-                    410, "revision " + revision + " has been compacted; the oldest one is " + view.compactRevision());
+                    410, "revision " + revision + " has been compacted; the oldest revision is " + view.compactRevision());
         }
         this.keys = new KeyReader(view, revision, viewer, timeLimit);
     }
@@ -78,14 +78,14 @@ final class PageRequest {
         if (revision.isEmpty()) {
             throw new PageException(
                     410,
-                    "this member knows no revision as early as " + text("time")
-                            + "; choose a later time, or a revision");
+                    "this member has no record of a revision as early as " + text("time")
+                            + "; specify a later time or a revision");
         }
         if (parameters.containsKey("exact") && !sources.cluster().timeline().knows(requestedTime(), nowMillis)) {
             throw new PageException(
                     410,
-                    "this member was away at " + text("time")
-                            + "; name another one in --endpoints, or give a revision");
+                    "this member was down or disconnected at " + text("time")
+                            + "; use another member in --endpoints, or specify a revision");
         }
         return revision;
     }
@@ -94,7 +94,7 @@ final class PageRequest {
         try {
             return OffsetDateTime.parse(text("time")).toInstant().toEpochMilli();
         } catch (DateTimeParseException | ArithmeticException malformed) {
-            throw new PageException(400, "time must look like 2026-12-25T12:03:00Z, not \"" + text("time") + "\"");
+            throw new PageException(400, "invalid time \"" + text("time") + "\": use the format 2026-12-25T12:03:00Z");
         }
     }
 
@@ -111,7 +111,7 @@ final class PageRequest {
         try {
             return text(name).isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(text(name)));
         } catch (NumberFormatException malformed) {
-            throw new PageException(400, name + " must be a whole number, not \"" + text(name) + "\"");
+            throw new PageException(400, name + " must be an integer, not \"" + text(name) + "\"");
         }
     }
 
@@ -205,7 +205,7 @@ final class PageRequest {
      */
     void hold(long bytes) {
         if (!tryHold(bytes)) {
-            throw new PageException(503, "the console has no memory for this page; try again, or use the command line");
+            throw new PageException(503, "not enough memory to render this page; try again, or use the command line");
         }
     }
 

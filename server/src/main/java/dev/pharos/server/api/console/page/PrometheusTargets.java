@@ -42,13 +42,13 @@ final class PrometheusTargets {
                                 json.append(json.length() > 1 ? "," : "").append(target));
                 if (json.length() > maxChars) {
                     throw new PageException(
-                            503, "there are too many instances for one answer; ask for fewer with ?service=NAME");
+                            503, "too many instances for one response; select services with ?service=NAME");
                 }
                 return true;
             });
         }
         if (request.keys().isOutOfTime()) {
-            throw new PageException(503, "reading the instances took too long; ask for fewer with ?service=NAME");
+            throw new PageException(503, "reading the instances timed out; select services with ?service=NAME");
         }
         return json.append(']').toString();
     }

@@ -89,7 +89,7 @@ final class ServicesPage {
                 .toList();
         if (filter.size() > MAX_FILTER_TERMS || filter.stream().anyMatch(term -> term.length() > MAX_TERM_CHARS)) {
             throw new PageException(
-                    400, "a filter may have " + MAX_FILTER_TERMS + " words of up to " + MAX_TERM_CHARS + " characters");
+                    400, "a filter is limited to " + MAX_FILTER_TERMS + " words of up to " + MAX_TERM_CHARS + " characters");
         }
     }
 

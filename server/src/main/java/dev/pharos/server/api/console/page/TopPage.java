@@ -133,13 +133,13 @@ final class TopPage {
         return Optional.ofNullable(
                 switch (quota.subject().kind()) {
                     case PREFIX -> name.endsWith("*") ? "the * is part of the prefix, not a wildcard" : null;
-                    case ADDRESS -> auth.isEnabled() ? "no effect: with authentication, limit the user" : null;
+                    case ADDRESS -> auth.isEnabled() ? "no effect: authentication is enabled; limit the user" : null;
                     case USER -> {
                         if (!auth.isEnabled() || auth.findUser(name).isEmpty()) {
-                            yield auth.isEnabled() ? "no effect: no such user" : "no effect: authentication is off";
+                            yield auth.isEnabled() ? "no effect: no such user" : "no effect: authentication is disabled";
                         }
                         yield limitsStore && auth.permissionsOf(name).allows(Access.WRITE, KeyRange.all())
-                                ? "this user may write all keys, so all count"
+                                ? "this user may write all keys, so every key counts toward the quota"
                                 : null;
                     }
                 });

@@ -13,7 +13,7 @@ const CALL_TIMEOUT_MILLIS = 20_000;
 /** One half of the session; the other one is in a cookie that scripts can't read. */
 const csrfToken = stored('csrf-token', '');
 
-/** Kept until the page is left, to replace a token that has expired, as clients of etcd do. */
+/** Kept until the page is unloaded, to replace an expired token, as etcd clients do. */
 let credentials;
 
 /** A cluster without a leader can't issue a token, but each member can check a password for reads. */
@@ -45,7 +45,7 @@ async function send(path, { method = 'GET', body, accept = 'application/json', s
   if (!response.ok) {
     const problem = await response.json().catch(() => ({}));
     const text = problem.message ?? problem.error ?? `HTTP ${response.status}`;
-    const message = /permission denied/.test(text) ? t('Your roles don’t allow this change. The page Access lists them.') : text;
+    const message = /permission denied/.test(text) ? t('Permission denied. See your roles on the Access page.') : text;
     throw new ApiError(/revision of auth store is old|user name is empty/.test(message) ? 401 : response.status, message);
   }
   return response;
@@ -58,9 +58,9 @@ async function sendAsUser(path, options) {
   } catch (error) {
     if (error.status !== 401 || !credentials) throw error;
     const { name, password } = credentials;
-    await logIn(name, password).catch(refused => {
-      if (refused.status === 401) credentials = undefined;
-      throw refused;
+    await logIn(name, password).catch(failure => {
+      if (failure.status === 401) credentials = undefined;
+      throw failure;
     });
     return send(path, options);
   }
@@ -80,7 +80,7 @@ export async function logIn(name, password) {
   await send('api/access', {}).catch(error => {
     if (error.status !== 401) return;
     credentials = undefined;
-    throw sendsPassword ? error : new Error(t('Your browser has refused the cookie. Allow cookies, and use https.'));
+    throw sendsPassword ? error : new Error(t('Your browser rejected the cookie. Allow cookies, and use HTTPS.'));
   });
 }
 
@@ -133,7 +133,7 @@ async function readEvents(url, signal, onEvents) {
   }
 }
 
-/** Follows a page until the signal ends that, and reconnects after failures. */
+/** Streams a page until the signal aborts, and reconnects after failures. */
 async function follow(url, signal, update) {
   for (let failures = 0; !signal.aborted; failures++) {
     try {
@@ -171,7 +171,7 @@ export function usePage(route) {
         ...(error?.status < 500 && { data: undefined }),
       }));
     };
-    // Browsers allow six connections to a server, so a hidden page gives its one up before it is frozen.
+    // Browsers allow six connections to a server, so a hidden page closes its own before it is frozen.
     const restart = () => {
       stop?.abort();
       stop = new AbortController();

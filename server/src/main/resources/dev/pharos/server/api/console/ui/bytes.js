@@ -14,7 +14,7 @@ export function keyBytes(key) {
 /** Returns a key as the JSON gateway takes it. */
 export const gatewayKey = key => toBase64(keyBytes(key));
 
-/** Returns a key for people. A percent sign stays escaped where it would look like an escape. */
+/** Formats a key for display. A percent sign stays escaped where it would look like an escape. */
 export const showKey = key => key.replace(/%25(?![0-9A-Fa-f]{2})/g, '%');
 
 /** Returns the end of the range of all keys with a prefix. */
@@ -58,7 +58,7 @@ export function hexDump(bytes) {
   return lines.join('\n');
 }
 
-/** Indents a JSON object or array; undefined for other texts. It works on the text, so long numbers stay exact. */
+/** Indents a JSON object or array; undefined for other input. It edits the string, so long numbers stay exact. */
 export function formatJson(text) {
   try {
     if (!(JSON.parse(text) instanceof Object)) return undefined;

@@ -40,7 +40,7 @@ export function Card({ title, actions, children }) {
   </section>`;
 }
 
-/** Says why there is nothing to see, and what to type to change that. */
+/** Explains why a view is empty, and suggests a command. */
 export function Empty({ title, hint, command }) {
   return html`<div class="empty">
     <p><strong>${title}</strong></p>
@@ -51,7 +51,7 @@ export function Empty({ title, hint, command }) {
 export const Notice = ({ tone = '', children }) => html`<div class="notice ${tone}">${children}</div>`;
 
 export function Incomplete({ when }) {
-  return when && html`<${Notice} tone="warning">${t('There is more than this page can show. Narrow it down.')}<//>`;
+  return when && html`<${Notice} tone="warning">${t('The list is too long to show in full. Narrow it down.')}<//>`;
 }
 
 /**
@@ -70,11 +70,11 @@ export function Table({ rows, columns, keyOf, classOf }) {
   </table>`;
 }
 
-/** The links of a list whose parts begin at the parameter `from`. */
+/** The links of a list that is paginated by the parameter `from`. */
 export function Pager({ next, from }) {
   if (next === undefined && !from) return null;
   return html`<div class="pager">
-    ${from && html`<a href=${linkWith({ from: '' })}>${t('Back to the start')}</a>`}
+    ${from && html`<a href=${linkWith({ from: '' })}>${t('First page')}</a>`}
     ${next !== undefined && html`<a href=${linkWith({ from: next })}>${t('Next page')}</a>`}
   </div>`;
 }
@@ -128,12 +128,12 @@ export function ActionForm({ action, submit, isDangerous, onCancel, children }) 
     }
   };
   const { error } = state;
-  const isUnanswered = error instanceof TypeError || error instanceof DOMException || error?.status >= 502;
+  const isUncertain = error instanceof TypeError || error instanceof DOMException || error?.status >= 502;
   return html`<form onSubmit=${onSubmit}>
     ${children}
     ${error && html`<div class="notice bad" role="alert">
       <p>${error.message}</p>
-      ${isUnanswered && html`<p>${t('The outcome is unknown; check the page before you try again.')}</p>`} ${error.details}
+      ${isUncertain && html`<p>${t('The outcome is unknown. Check the page before you retry.')}</p>`} ${error.details}
     </div>`}
     <div class="actions end">
       ${onCancel && html`<button type="button" onClick=${onCancel}>${t('Cancel')}</button>`}
@@ -145,12 +145,12 @@ export function ActionForm({ action, submit, isDangerous, onCancel, children }) 
 const question = shared(undefined);
 const confirmation = shared('');
 
-// A question is about the view on which it was asked.
+// A dialog belongs to the view that opened it.
 addEventListener('hashchange', () => question.set(undefined));
 
 /**
  * Asks before a change. `body` explains it and has the fields, `submit` names the button, and `action` makes the change
- * with the values of the fields. The question keeps what was on the page when it was asked.
+ * with the values of the fields. The dialog ignores later updates of the page.
  */
 export const confirmChange = change => question.set(change);
 
@@ -165,7 +165,7 @@ export function ChangeDialog() {
   const action = async fields => {
     await change.action(fields);
     close();
-    confirmation.set(t('The change has been made.'));
+    confirmation.set(t('Change applied.'));
   };
   return html`<div role="status">${message && html`<div class="toast">${message}</div>`}</div>
     ${change && html`<${Modal} label=${change.title} onClose=${close}>

@@ -66,7 +66,7 @@ function Sidebar({ page, status, onSearch }) {
 
 function Login() {
   const action = ({ name, password }) => logIn(name, password).catch(error => {
-    throw error.status === 401 ? new Error(t('The name or the password is wrong.')) : error;
+    throw error.status === 401 ? new Error(t('Incorrect user name or password.')) : error;
   });
   return html`<div class="login">
     <main class="card">
@@ -80,7 +80,7 @@ function Login() {
   </div>`;
 }
 
-/** Says when the page may not show the cluster as it is. */
+/** Warns if the page may be out of date. */
 function Staleness({ status, error }) {
   const others = status?.otherUrls.filter(url => /^https?:/.test(url)) ?? [];
   const links = others.length > 0 && html` ${t('Try another member:')}
@@ -88,22 +88,22 @@ function Staleness({ status, error }) {
   let text;
   if (error && !(error.status < 500)) {
     text = status
-      ? t('No answer from this member since {time}. Trying again.', { time: formatTime(status.time) })
-      : t('No answer from this member. Trying again.');
+      ? t('No response from this member since {time}. Retrying.', { time: formatTime(status.time) })
+      : t('No response from this member. Retrying.');
     if (error.status) text += ` (${error.message})`;
   } else if (status && !status.hasLeader) {
-    text = t('This member has no leader, so what you see may be out of date.');
+    text = t('This member has no leader, so the data may be out of date.');
   }
   return html`<div role="alert">${text && html`<div class="notice bad"><strong>${text}</strong>${links}</div>`}</div>`;
 }
 
-function Refusal({ error, params }) {
+function RequestError({ error, params }) {
   const isAboutTime = (params.revision || params.time) && (error.status === 410 || /revision|time/.test(error.message));
   return html`<section class="card">
-    <${Empty} title=${isAboutTime ? t('This moment can’t be shown') : t('This view can’t be shown')} hint=${error.message} />
+    <${Empty} title=${isAboutTime ? t('Cannot show this point in time') : t('Cannot show this view')} hint=${error.message} />
     <div class="pager">
       <a href=${isAboutTime ? linkWith({ revision: '', time: '' }) : linkTo(route.get().page)}>
-        ${isAboutTime ? t('Back to now') : t('Back to the start')}
+        ${isAboutTime ? t('Back to now') : t('Reset the view')}
       </a>
     </div>
   </section>`;
@@ -137,8 +137,8 @@ function Toolbar({ status, isPast, isEditing, setEditing }) {
 }
 
 function App() {
-  const asked = route.use();
-  const current = Object.hasOwn(PAGES, asked.page) ? asked : { page: 'overview', params: {} };
+  const wanted = route.use();
+  const current = Object.hasOwn(PAGES, wanted.page) ? wanted : { page: 'overview', params: {} };
   const { page, params } = current;
   const { data, route: shown, status, error } = usePage(current);
   const [isEditing, setEditing] = useState(false);
@@ -168,8 +168,8 @@ function App() {
       </div>
       ${status && html`<${TimeBar} status=${status} past=${data?.past} params=${params} isConnected=${isConnected} />`}
       <${Staleness} status=${status} error=${error} />
-      ${status && !status.isRoot && html`<p class="muted">${t('You only see the keys that your roles may read, and the services, locks and proxies in them.')}</p>`}
-      ${error?.status < 500 && html`<${Refusal} error=${error} params=${params} />`}
+      ${status && !status.isRoot && html`<p class="muted">${t('You see only the keys, services, locks and proxies that your roles may read.')}</p>`}
+      ${error?.status < 500 && html`<${RequestError} error=${error} params=${params} />`}
       ${hasData && html`<div class="page ${error ? 'stale' : ''}">
         <${View} data=${data} params=${shown.params} status=${status} canChange=${canChange} canUndo=${isEditing && status?.hasLeader} isConnected=${isConnected} />
       </div>`}

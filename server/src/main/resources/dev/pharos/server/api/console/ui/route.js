@@ -1,7 +1,7 @@
-// The whole view is in the address, as in #/services?service=orders&revision=42, so every link can be shared.
+// The whole view is in the URL, as in #/services?service=orders&revision=42, so every link can be shared.
 import { shared } from './view.js';
 
-/** The parameters that stay when you go to another page. */
+/** The parameters that persist across pages. */
 const LASTING = ['revision', 'time', 'folder'];
 
 function parse() {

@@ -8,7 +8,7 @@ export { useEffect, useLayoutEffect, useMemo, useRef, useState } from './vendor/
 
 export const html = htm.bind(h);
 
-/** A value outside the components. Those that call `use` are rendered again when it is set. */
+/** A value outside the components. Components that call `use` rerender when it is set. */
 export function shared(value) {
   const listeners = new Set();
   return {
@@ -29,7 +29,7 @@ export function shared(value) {
   };
 }
 
-/** A shared text that the browser keeps, and that all its tabs agree on. */
+/** A shared string in local storage, synchronized across tabs. */
 export function stored(name, fallback) {
   const key = `pharos.${name}`;
   const value = shared(localStorage.getItem(key) ?? fallback);

@@ -20,7 +20,7 @@ function ChangeButton({ label, children, ...change }) {
 
 function RemoveButton({ title, action }) {
   return html`<${ChangeButton} label=${title} title=${title} submit=${t('Revoke')} isDangerous action=${action}
-    body=${html`<p>${t('Programs that need this access fail from then on.')}</p>`}>×<//>`;
+    body=${html`<p>${t('Clients that need this access will be denied.')}</p>`}>×<//>`;
 }
 
 function UserActions({ user: { name, hasPassword, roles }, allRoles }) {
@@ -34,7 +34,7 @@ function UserActions({ user: { name, hasPassword, roles }, allRoles }) {
     ${hasPassword && html`<${ChangeButton} title=${t('Change the password of {name}', { name })} body=${passwordField()}
       action=${({ password }) => call('auth/user/changepw', { name, password })}>${t('Password')}<//>`}
     <${ChangeButton} title=${t('Delete the user {name}', { name })} submit=${t('Delete')} isDangerous
-      body=${html`<p>${t('Programs that need this access fail from then on.')}</p>`}
+      body=${html`<p>${t('Clients that need this access will be denied.')}</p>`}
       action=${() => call('auth/user/delete', { name })}>${t('Delete')}<//>
   </div>`;
 }
@@ -57,8 +57,8 @@ function Users({ data, canChange }) {
 
 function describeKeys({ key, rangeEnd, isPrefix }) {
   const names = { key: showKey(key), end: showKey(rangeEnd) };
-  if (rangeEnd === '%00') return key === '' || key === '%00' ? t('all keys') : t('keys from {key} on', names);
-  if (isPrefix) return t('keys that begin with {key}', names);
+  if (rangeEnd === '%00') return key === '' || key === '%00' ? t('all keys') : t('keys from {key} onward', names);
+  if (isPrefix) return t('keys with prefix {key}', names);
   return rangeEnd ? t('keys from {key} up to {end}', names) : t('the key {key}', names);
 }
 
@@ -80,7 +80,7 @@ function RoleActions({ role: { name } }) {
       <select name="permType">${Object.entries(TYPES).map(([type, text]) => html`<option value=${type}>${text()}</option>`)}</select>
     <//>
     <${Field} label=${t('Key')}><input name="key" required spellcheck=${false} /><//>
-    <label><input type="checkbox" name="isPrefix" defaultChecked /> ${t('and all keys that begin with it')}</label>`;
+    <label><input type="checkbox" name="isPrefix" defaultChecked /> ${t('and all keys with this prefix')}</label>`;
   const grant = ({ permType, key, isPrefix }) => call('auth/role/grant', {
     name,
     perm: { permType, key: gatewayKey(key), range_end: isPrefix ? toBase64(prefixEnd(keyBytes(key))) : '' },
@@ -88,7 +88,7 @@ function RoleActions({ role: { name } }) {
   return html`<div class="actions">
     ${name !== 'root' && html`<${ChangeButton} title=${t('Grant a permission to {name}', { name })} body=${fields} action=${grant}>${t('Grant a permission')}<//>`}
     <${ChangeButton} title=${t('Delete the role {name}', { name })} submit=${t('Delete')} isDangerous
-      body=${html`<p>${t('Programs that need this access fail from then on.')}</p>`}
+      body=${html`<p>${t('Clients that need this access will be denied.')}</p>`}
       action=${() => call('auth/role/delete', { role: name })}>${t('Delete')}<//>
   </div>`;
 }
@@ -99,7 +99,7 @@ function Roles({ data, canChange }) {
   return html`<${Card} title=${t('Roles')} actions=${add}>
     ${data.roles.length ? html`<${Table} rows=${data.roles} keyOf=${role => role.name} columns=${[
       [t('Role'), role => html`<strong>${role.name}</strong>`],
-      [t('May'), role => html`<${Permissions} role=${role} canChange=${canChange} />`],
+      [t('Permissions'), role => html`<${Permissions} role=${role} canChange=${canChange} />`],
       canChange && [t('Actions'), role => html`<${RoleActions} role=${role} />`],
     ]} />` : html`<${Empty} title=${t('There are no roles')}
       command="etcdctl role add app && etcdctl role grant-permission app readwrite --prefix app/" />`}
@@ -114,9 +114,9 @@ function Check({ check, params, status }) {
   };
   const answer = (yes, no, roles) => html`<li>
     <${Badge} tone=${roles.length ? 'good' : 'bad'}>${roles.length ? yes : no}<//>
-    ${' '}${roles.length ? t('through the role {roles}', { roles: roles.join(', ') }) : t('no role grants it')}
+    ${' '}${roles.length ? t('through the role {roles}', { roles: roles.join(', ') }) : t('not granted by any role')}
   </li>`;
-  return html`<${Card} title=${t('May a user read or write a key?')}>
+  return html`<${Card} title=${t('Check a user’s access to a key')}>
     <div class="card-body">
       <form class="actions" onSubmit=${ask}>
         <input name="user" required aria-label=${t('User')} placeholder=${t('User')} defaultValue=${initial.user} disabled=${!status.isRoot} />
@@ -135,15 +135,15 @@ function Check({ check, params, status }) {
 export function AccessPage({ data, params, status, canChange }) {
   if (!data.isKnown) {
     return html`<section class="card">
-      <${Empty} title=${t('This member doesn’t remember that moment')} hint=${t('Members, users and roles are only remembered since its last start.')} />
+      <${Empty} title=${t('No data for this point in time')} hint=${t('The history of members, users and roles begins when this member last started.')} />
     </section>`;
   }
   const mayChange = canChange && status.isRoot;
   return html`${!data.isEnabled && html`<${Notice} tone="warning">
-      <p>${t('Authentication is disabled: everybody who reaches a member may read and change everything. To enable it:')}</p>
+      <p>${t('Authentication is disabled: anyone who can reach a member can read and change all data. To enable it:')}</p>
       <code class="command">etcdctl user add root && etcdctl auth enable</code>
     <//>`}
-    ${!status.isRoot && html`<${Notice}>${t('You see your own user and roles. Only the role root sees and changes all of them.')}<//>`}
+    ${!status.isRoot && html`<${Notice}>${t('You see your own user and roles. Viewing or changing others requires the root role.')}<//>`}
     <${Check} key="${status.user} ${params.user} ${params.key}" check=${data.check} params=${params} status=${status} />
     ${(data.isIncomplete || params.filter || data.users.length > 20) && html`<div class="actions"><${ParamInput} name="filter" label=${t('Filter by name')} /></div>`}
     <${Incomplete} when=${data.isIncomplete} />

@@ -7,7 +7,7 @@ import { linkWith } from '../route.js';
 import { t } from '../text.js';
 import { html, useState } from '../view.js';
 
-const QUESTION_SECONDS = 30;
+const REPORT_SECONDS = 30;
 
 const Changes = ({ changes }) => changes.map(({ key, before, after }) => html`<div key=${key}>
   <p class="mono">${key}</p>
@@ -16,28 +16,28 @@ const Changes = ({ changes }) => changes.map(({ key, before, after }) => html`<d
     : html`<${Diff} before=${before} after=${after} label=${key} />`}
 </div>`);
 
-/** Shows the difference, and publishes it unless it has become another one meanwhile. */
+/** Shows the difference, and publishes it unless it has changed meanwhile. */
 async function askToPublish(folder, change, message = '') {
   const planWith = text => post('config-plan', { prefix: folder, message: text, ...change });
   const { changes } = await planWith('');
-  if (!changes.length) throw new Error(t('There is no difference.'));
+  if (!changes.length) throw new Error(t('There are no changes.'));
   confirmChange({
     title: t('Publish a version'),
     submit: t('Publish'),
     body: html`<${Changes} changes=${changes} />
-      <${Field} label=${t('Message')} hint=${t('All instances get it at once. To try it on a few first, use pharos config push --canary.')}>
+      <${Field} label=${t('Message')} hint=${t('All instances receive the version at once. For a canary rollout, use pharos config push --canary.')}>
         <input name="message" defaultValue=${message} />
       <//>`,
     async action(fields) {
       const plan = await planWith(fields.message);
       let isCurrent = JSON.stringify(plan.changes) === JSON.stringify(changes);
       for (const transaction of plan.transactions) isCurrent &&= (await call('kv/txn', transaction)).succeeded;
-      if (!isCurrent) throw new Error(t('A key has changed in the meantime, so nothing was written. Open this again.'));
+      if (!isCurrent) throw new Error(t('A key was changed concurrently, so nothing was written. Cancel, and retry.'));
     },
   });
 }
 
-/** It keeps the user's text while the page changes; the difference then shows what that would overwrite. */
+/** Keeps the user's text when the page updates. The diff then shows what would be overwritten. */
 function Editor({ folder, name, content, onClose }) {
   const [original] = useState(content ?? '');
   const action = fields => askToPublish(folder, { key: name ?? folder + fields.name, content: fields.content.replaceAll('\r\n', '\n') });
@@ -77,7 +77,7 @@ function Files({ data, params, canChange }) {
 function Versions({ data }) {
   const names = keys => keys.map(key => key.slice(data.folder.length)).join(', ');
   return data.versions.length > 0 && html`<${Card} title=${t('History')}>
-    ${data.writtenDirectly.length > 0 && html`<${Notice} tone="warning">${t('Written directly after the newest version: {keys}', { keys: names(data.writtenDirectly) })}<//>`}
+    ${data.writtenDirectly.length > 0 && html`<${Notice} tone="warning">${t('Changed directly since the latest version: {keys}', { keys: names(data.writtenDirectly) })}<//>`}
     <${Table} rows=${data.versions} keyOf=${version => version.number} columns=${[
       [t('Version'), ({ number }) => html`<a href=${linkWith({ version: number, key: '' })}>${t('Version {number}', { number: `${number}` })}</a>`],
       [t('Time'), ({ time }) => html`<${Time} millis=${Date.parse(time)} />`],
@@ -98,17 +98,17 @@ function Version({ data, number, canChange }) {
   <//>`;
 }
 
-/** Instances write their reports only while a question exists, which ends with its lease. */
+/** Instances write their reports only while a request key exists, which has a lease. */
 function Instances({ data, canAsk }) {
   const ask = async ({ name }) => {
-    const { ID } = await call('lease/grant', { TTL: QUESTION_SECONDS });
+    const { ID } = await call('lease/grant', { TTL: REPORT_SECONDS });
     const token = Array.from(crypto.getRandomValues(new Uint8Array(16)), byte => (byte & 15).toString(16)).join('');
     await call('kv/put', { key: toBase64(utf8(`${data.folder}${name}/?ask-${token}`)), value: btoa('REPORT'), lease: ID });
   };
   const states = {
     current: ['good', t('current')],
     canary: ['accent', t('canary')],
-    rejected: ['bad', t('refused')],
+    rejected: ['bad', t('rejected')],
     unhealthy: ['warning', t('unhealthy')],
   };
   return html`<${Card} title=${t('Instances')}>
@@ -121,12 +121,12 @@ function Instances({ data, canAsk }) {
     ]} />`}
     <div class="card-body">
       ${canAsk
-        ? html`<${ActionForm} action=${ask} submit=${t('Ask for the status')}>
-          <${Field} label=${t('Application')} hint=${t('Its instances report here for 30 seconds. The name “application” asks all.')}>
+        ? html`<${ActionForm} action=${ask} submit=${t('Request status')}>
+          <${Field} label=${t('Application')} hint=${t('Its instances report for 30 seconds. Enter “application” to query all applications.')}>
             <input name="name" required />
           <//>
         <//>`
-        : html`<${Empty} title=${t('Instances report only when they are asked')} hint=${t('Allow changes to ask them here, or run:')} command="pharos config status APPLICATION" />`}
+        : html`<${Empty} title=${t('Instances report only on request')} hint=${t('Allow changes to query them here, or run:')} command="pharos config status APPLICATION" />`}
     </div>
   <//>`;
 }

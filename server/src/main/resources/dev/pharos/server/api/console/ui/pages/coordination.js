@@ -13,19 +13,19 @@ const KINDS = {
   barrier: () => t('barrier'),
 };
 
-/** Ends the holder's session instead of deleting its key, because a process that still runs then learns of it. */
+/** Ends the holder's session instead of deleting its key, so that a running process notices the loss. */
 function askToRelease(lock, holder) {
   confirmChange({
     title: t('Release {name}', lock),
     submit: t('End the session'),
     isDangerous: true,
     body: html`<div class="notice bad">
-        ${t('Do this only if the process is gone or hangs. If it still runs, it may continue its work while the next holder starts.')}
+        ${t('Do this only if the process is dead or hung. A running process may keep working while the next holder starts.')}
       </div>
-      <p>${t('This ends the session {lease}. Its other locks and its registrations end, too.', holder)}</p>
-      <p>${t('A process that is gone loses its session by itself, when its time left runs out. If that time keeps starting over, the process still runs.')}</p>
+      <p>${t('This ends session {lease}, including its other locks and its registrations.', holder)}</p>
+      <p>${t('The session of a dead process expires automatically. If “Time left” keeps resetting, the process is still running.')}</p>
       ${holder.value && html`<code class="command">${holder.value}</code>`}
-      <label><input type="checkbox" required /> ${t('I have checked that the process is gone or hangs.')}</label>`,
+      <label><input type="checkbox" required /> ${t('I have checked that the process is dead or hung.')}</label>`,
     action: () => call('lease/revoke', { ID: gatewayLease(holder.lease) }),
   });
 }
@@ -67,7 +67,7 @@ export function CoordinationPage({ data, params, canChange }) {
     <${Incomplete} when=${data.isIncomplete} />
     ${data.locks.map(lock => html`<${Lock} key=${lock.name} lock=${lock} isPast=${Boolean(data.past)} canChange=${canChange} />`)}
     ${!data.locks.length && html`<section class="card">
-      <${Empty} title=${params.filter ? t('No lock or election matches the filter') : t('Nobody holds a lock or leads an election')}
+      <${Empty} title=${params.filter ? t('No lock or election matches the filter') : t('There are no active locks or elections')}
         hint=${t('Use DistributedLock or Election in Java, or try this:')} command="etcdctl lock locks/report" />
     </section>`}
     ${data.queues.length > 0 && html`<${Card} title=${t('Queues')}>

@@ -17,7 +17,7 @@ function askToRollBack(proxy, { number }) {
     title: t('Roll {name} back to generation {number}', { name: proxy.name, number: `${number}` }),
     submit: t('Roll back'),
     isDangerous: true,
-    body: html`<p>${t('The proxy then ignores the registry until you resume it: it calls the instances of that generation, even those that are gone, and no new ones.')}</p>`,
+    body: html`<p>${t('Until you resume it, the proxy ignores the registry and routes only to the instances of that generation, even if they no longer exist.')}</p>`,
     action: () => request(proxy, `rollback ${number}`),
   });
 }
@@ -26,7 +26,7 @@ function askToResume(proxy) {
   confirmChange({
     title: t('Resume {name}', proxy),
     submit: t('Resume'),
-    body: html`<p>${t('The proxy follows the registry again.')}</p>`,
+    body: html`<p>${t('The proxy will apply registry changes again.')}</p>`,
     action: () => request(proxy, 'resume'),
   });
 }
@@ -34,7 +34,7 @@ function askToResume(proxy) {
 function State({ proxy, canChange }) {
   return html`${proxy.problem && html`<${Notice} tone="bad">${proxy.problem}<//>`}
     ${proxy.conflicts.map(conflict => html`<${Notice} tone="warning">${conflict}<//>`)}
-    ${proxy.hasOpenRequest && html`<${Notice}>${t('The proxy hasn’t carried out the last request yet.')}<//>`}
+    ${proxy.hasOpenRequest && html`<${Notice}>${t('The proxy has not processed the last request yet.')}<//>`}
     ${proxy.pinned !== undefined && html`<${Notice} tone="warning">
       <div class="actions">
         ${t('Rolled back to generation {number}. The proxy ignores the registry.', { number: `${proxy.pinned}` })}
@@ -45,7 +45,7 @@ function State({ proxy, canChange }) {
 
 function Files({ generation, isWhole }) {
   const { files, previousFiles, sources, revision } = generation;
-  if (!files) return html`<${Empty} title=${t('The files aren’t in the registry')} hint=${t('They are too large, or haven’t arrived yet.')} />`;
+  if (!files) return html`<${Empty} title=${t('The files are not in the registry')} hint=${t('They are too large or not yet published.')} />`;
   const noteOf = path => line => sources?.[path][line]?.map(key => html`<small>
     ${t('from')} <${KeyLink} name=${key} params=${{ revision, time: '' }} />
   </small>`);
@@ -54,7 +54,7 @@ function Files({ generation, isWhole }) {
       <h3 class="mono">${path}</h3>
       <${Diff} before=${previousFiles ? previousFiles[path] ?? '' : text} after=${text} isWhole=${isWhole || !previousFiles}
         noteOf=${noteOf(path)} label=${path} />`)}
-    ${!sources && html`<p class="muted">${t('The keys behind the lines are unknown, because that revision has been compacted.')}</p>`}
+    ${!sources && html`<p class="muted">${t('The source keys of the lines are unknown because the revision has been compacted.')}</p>`}
   </div>`;
 }
 
@@ -66,7 +66,7 @@ function Generation({ generation, params }) {
   </label>`;
   return html`<${Card} title=${t('Generation {number}', { number: `${generation.number}` })} actions=${toggle}>
     ${generation.changes?.length > 0 && html`<${Table} rows=${generation.changes} columns=${[
-      [t('Because of'), ({ key, revision }) => html`<${KeyLink} name=${key} params=${{ version: revision, revision, time: '' }} />`],
+      [t('Caused by'), ({ key, revision }) => html`<${KeyLink} name=${key} params=${{ version: revision, revision, time: '' }} />`],
       [t('Event'), change => CHANGES[change.change]()],
       [t('Revision'), change => change.revision, 'number'],
     ]} />`}
@@ -78,7 +78,7 @@ export function HaproxyPage({ data, params, canChange }) {
   const proxy = data.proxies.find(({ name }) => name === data.selected);
   const stopped = data.stopped.map(name => html`<${Notice} tone="warning">
     <h2>${t('Proxy {proxy} has stopped reporting', { proxy: name })}</h2>
-    ${t('Start its haproxy-template again. Its HAProxy may still run, with an old configuration.')}
+    ${t('Restart haproxy-template. HAProxy may still be running with an outdated configuration.')}
   <//>`);
   const tabs = data.proxies.length > 0 && html`<nav class="tabs" aria-label=${t('Proxies')}>
     ${data.proxies.map(({ name, problem, pinned }) => html`<a href=${linkTo('haproxy', { proxy: name })} aria-current=${name === data.selected ? 'true' : undefined}>
@@ -87,7 +87,7 @@ export function HaproxyPage({ data, params, canChange }) {
   </nav>`;
   if (!proxy) {
     return html`${stopped}${tabs}<section class="card">
-      <${Empty} title=${params.proxy ? t('Proxy {proxy} isn’t running', params) : t('No proxy publishes its configuration')}
+      <${Empty} title=${params.proxy ? t('Proxy {proxy} is not running', params) : t('No proxy publishes its configuration')}
         hint=${t('Add --publish to the options of haproxy-template:')} command="haproxy-template --home /tmp/lb --exec --set http=127.0.0.1:8080 --publish lb-1" />
     </section>`;
   }
@@ -100,7 +100,7 @@ export function HaproxyPage({ data, params, canChange }) {
         [t('Generation'), ({ number }, i) => html`<a href=${linkWith({ generation: number })}>${t('Generation {number}', { number: `${number}` })}</a>
           ${i === 0 && html` <${Badge} tone="good">${t('in use')}<//>`}`, 'narrow'],
         [t('When'), generation => html`<${Time} millis=${generation.time} />`, 'narrow'],
-        [t('How'), generation => generation.how],
+        [t('Method'), generation => generation.how],
         [t('Revision'), ({ revision }) => html`<a href=${linkTo('services', { revision, time: '' })}>${revision}</a>`, 'number'],
         mayChange && [t('Actions'), (generation, i) => i > 0 && html`<button aria-label="${t('Roll back')}: ${generation.number}" onClick=${() => askToRollBack(proxy, generation)}>${t('Roll back')}</button>`, 'narrow'],
       ]} />

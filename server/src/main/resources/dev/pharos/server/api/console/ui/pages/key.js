@@ -55,7 +55,7 @@ function compareAndSwap(name, seen) {
     const now = answer.responses[0].response_range.kvs?.[0];
     const details = html`<${ValueDiff} before=${expected.value} after=${now?.value} />`;
     expected = { modRevision: now?.mod_revision ?? 0, value: now?.value };
-    throw Object.assign(new Error(t('Nothing was saved: somebody else has made the change below. Submit again to replace it.')), { details });
+    throw Object.assign(new Error(t('Nothing was saved: another client made the change below. Submit again to overwrite it.')), { details });
   };
 }
 
@@ -77,10 +77,10 @@ function askToEdit({ key, current }) {
     action({ value }) {
       if (text && formatJson(text) && !formatJson(value) && value !== warnedOf) {
         warnedOf = value;
-        throw new Error(t('The value was JSON, and this isn’t. Submit again to save it anyway.'));
+        throw new Error(t('The value is no longer valid JSON. Submit again to save it anyway.'));
       }
       const edited = text === undefined ? fromHex(value) : utf8(value.replaceAll('\r\n', '\n'));
-      if (!edited) throw new Error(t('Write two hexadecimal digits for each byte.'));
+      if (!edited) throw new Error(t('Enter two hexadecimal digits per byte.'));
       return swap(put(toBase64(edited)));
     },
   });
@@ -98,7 +98,7 @@ export function askToCreate(prefix) {
         compare: [{ key, target: 'MOD', mod_revision: 0 }],
         success: [put(toBase64(utf8(fields.value.replaceAll('\r\n', '\n'))))(key, false)],
       });
-      if (!succeeded) throw new Error(t('This key exists already. Choose another name, or edit it.'));
+      if (!succeeded) throw new Error(t('This key already exists. Edit it, or choose another name.'));
       location.assign(linkToKey(fields.key));
     },
   });
@@ -110,7 +110,7 @@ function askToDelete({ key, current }) {
     title: t('Delete {key}', { key: showKey(key) }),
     submit: t('Delete'),
     isDangerous: true,
-    body: html`<p>${t('You can restore the value from its history until that is compacted.')}</p>`,
+    body: html`<p>${t('You can restore the value until its history is compacted.')}</p>`,
     action: () => swap(encoded => ({ request_delete_range: { key: encoded } })),
   });
 }
@@ -120,7 +120,7 @@ function askToRestore({ key, current, version }) {
   confirmChange({
     title: t('Restore the value of revision {revision}', { revision: `${version.revision}` }),
     submit: t('Restore'),
-    body: html`<p>${current ? t('This is how the current value changes:') : t('The key is created again, without a lease:')}</p>
+    body: html`<p>${current ? t('The value will change as follows:') : t('The key will be recreated without a lease:')}</p>
       <${ValueDiff} before=${current?.value} after=${version.value} />`,
     action: () => swap(put(version.value)),
   });
@@ -137,8 +137,8 @@ function askForLease({ key, current }) {
     title: t('Attach {key} to a lease', { key: showKey(key) }),
     submit: t('Apply'),
     body: html`<p>${t('The key is deleted when its lease ends. Leave both fields empty to detach it.')}</p>
-      <${Field} label=${t('A new lease, with this many seconds')}><input name="seconds" type="number" min="1" /><//>
-      <${Field} label=${t('Or the id of a lease')}><input name="id" pattern="-?[0-9a-fA-F]{1,16}" spellcheck=${false} /><//>`,
+      <${Field} label=${t('TTL of a new lease, in seconds')}><input name="seconds" type="number" min="1" /><//>
+      <${Field} label=${t('Or the ID of an existing lease')}><input name="id" pattern="-?[0-9a-fA-F]{1,16}" spellcheck=${false} /><//>`,
     async action(fields) {
       const lease = await leaseOf(fields);
       await swap(encoded => ({ request_put: { key: encoded, ignore_value: true, lease } }));
@@ -182,7 +182,7 @@ function Version({ details, canChange }) {
     : html`<span class="muted">${t('To restore it, allow changes')}</span>`;
   return html`<${Card} title=${t('The change in revision {revision}', { revision: `${version.revision}` })} actions=${isRestorable && restore}>
     <div class="card-body">
-      ${version.previousValue === undefined && version.change !== 'created' && html`<p class="muted">${t('The value before it has been compacted.')}</p>`}
+      ${version.previousValue === undefined && version.change !== 'created' && html`<p class="muted">${t('The previous value has been compacted.')}</p>`}
       <${ValueDiff} before=${version.previousValue} after=${version.value} />
     </div>
   <//>`;
@@ -196,7 +196,7 @@ export function KeyDetails({ details, canChange }) {
   return html`<${Card} title=${html`<span class="mono">${showKey(details.key)}</span>`} actions=${actions}>
       ${current
         ? html`<${Current} current=${current} />`
-        : html`<${Empty} title=${details.isReadable ? t('This key doesn’t exist at this moment') : t('Your roles don’t allow you to read this key')} />`}
+        : html`<${Empty} title=${details.isReadable ? t('This key does not exist at this revision') : t('You have no permission to read this key')} />`}
     <//>
     ${version && html`<${Version} details=${details} canChange=${canChange} />`}
     ${history.length > 0 && html`<${Card} title=${t('History')}>

@@ -8,7 +8,7 @@ import { KeyDetails, askToCreate } from './key.js';
 
 function Breadcrumbs({ prefix }) {
   const parts = prefix.match(/[^/]*\/|[^/]+/g) ?? [];
-  return html`<nav class="breadcrumbs" aria-label=${t('Folders')}>
+  return html`<nav class="breadcrumbs" aria-label=${t('Prefixes')}>
     <a href=${linkTo('keys')}>${t('All keys')}</a>
     ${parts.map((part, i) => html`<a class="mono" href=${linkTo('keys', { prefix: parts.slice(0, i + 1).join('') })}>${showKey(part)}</a>`)}
   </nav>`;
@@ -53,19 +53,19 @@ function SearchResults({ params }) {
 function Level({ data, params, status }) {
   if (!data.entries.length && data.next === undefined) {
     return html`<${Empty} title=${status.isRoot ? t('There are no keys here') : t('There are no keys here that you may read')}
-      hint=${t('To write one:')} command="etcdctl put ${showKey(params.prefix ?? 'config/')}greeting hello" />`;
+      hint=${t('To create a key:')} command="etcdctl put ${showKey(params.prefix ?? 'config/')}greeting hello" />`;
   }
   return html`<${Entries} entries=${data.entries} params=${params} /><${Pager} next=${data.next} from=${params.from} />`;
 }
 
-/** The server decides what an undo changes, by the same rules as `pharos undo`. It is one transaction, or none. */
+/** The server decides what an undo changes, by the same rules as `pharos undo`. It is a single transaction. */
 async function askToUndo(prefix, revision, only) {
-  const details = { folder: showKey(prefix) || t('All keys'), revision: `${revision}` };
-  const title = only ? t('Undo revision {revision} in {folder}', details) : t('Reset {folder} to revision {revision}', details);
+  const details = { prefix: showKey(prefix) || t('All keys'), revision: `${revision}` };
+  const title = only ? t('Undo revision {revision} in {prefix}', details) : t('Reset {prefix} to revision {revision}', details);
   const { steps = [], isTooLarge, error } = await load('undo', { prefix, revision, only }).catch(failure => ({ error: failure.message }));
   const labels = {
-    RESTORE: t('is created again'),
-    REVERT: t('gets its old value'),
+    RESTORE: t('is recreated'),
+    REVERT: t('is reverted'),
     DELETE: t('is deleted'),
     STAYS_DELETED: t('stays deleted: it was created later'),
     CONFLICT: t('is not restored: it was changed again'),
@@ -74,10 +74,10 @@ async function askToUndo(prefix, revision, only) {
   const writes = steps.filter(step => step.value !== undefined);
   const write = ({ action, key, value }) => (action === 'DELETE' ? { request_delete_range: { key: gatewayKey(key) } } : { request_put: { key: gatewayKey(key), value } });
   const command = `pharos undo --prefix '${showKey(prefix).replaceAll("'", "'\\''")}' ${only ? '--revision' : '--to'} ${revision}`;
-  const reason = error ?? (isTooLarge ? t('That is too much for one transaction. This command does it in steps:') : t('There is nothing to write back.'));
+  const reason = error ?? (isTooLarge ? t('The undo is too large for one transaction. Run this command instead:') : t('There is nothing to undo.'));
   confirmChange({
     title,
-    submit: t('Write back'),
+    submit: t('Undo'),
     isDangerous: true,
     body: html`${!writes.length && html`<${Empty} title=${reason} command=${isTooLarge && command} />`}
       ${steps.length > 0 && html`<${Table} rows=${steps} keyOf=${step => step.key} columns=${[
@@ -90,7 +90,7 @@ async function askToUndo(prefix, revision, only) {
         compare: writes.map(step => ({ key: gatewayKey(step.key), target: 'MOD', mod_revision: step.modRevision })),
         success: writes.map(write),
       });
-      if (!succeeded) throw new Error(t('A key has changed in the meantime, so nothing was written. Open this again.'));
+      if (!succeeded) throw new Error(t('A key was changed concurrently, so nothing was written. Cancel, and retry.'));
     },
   });
 }
@@ -101,7 +101,7 @@ export function KeysPage({ data, params, status, canChange, canUndo }) {
       <div class="card-head">
         <${Breadcrumbs} prefix=${params.prefix ?? ''} />
         <div class="actions">
-          <span class="muted">${t('{count} in all', { count: formatNumber(data.count) })}</span>
+          <span class="muted">${t('{count} total', { count: formatNumber(data.count) })}</span>
           ${canChange && html`<button onClick=${() => askToCreate(params.prefix ?? '')}>${t('New key')}</button>`}
           ${canUndo && data.past && html`<button onClick=${() => askToUndo(params.prefix ?? '', data.past.revision, true)}>${t('Undo this revision')}</button>
             <button onClick=${() => askToUndo(params.prefix ?? '', data.past.revision, false)}>${t('Reset to this revision')}</button>`}

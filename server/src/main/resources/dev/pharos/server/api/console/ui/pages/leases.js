@@ -19,7 +19,7 @@ function askToRevoke(lease) {
     title: t('Revoke the lease {id}', lease),
     submit: t('Revoke'),
     isDangerous: true,
-    body: html`<p>${t('Its keys are deleted at once. A program that still uses the lease loses its locks and registrations.')}</p>
+    body: html`<p>${t('This deletes the keys of the lease. A client that still uses it loses its locks and registrations.')}</p>
       <${Keys} lease=${lease} />`,
     action: () => call('lease/revoke', { ID: gatewayLease(lease.id) }),
   });
@@ -28,22 +28,22 @@ function askToRevoke(lease) {
 function NoLeases({ params, status }) {
   if (params.lease) return html`<${Empty} title=${t('There is no such lease')} hint=${t('It has expired or was revoked, or you may not read its keys.')} />`;
   return html`<${Empty} title=${status.isRoot ? t('There are no leases') : t('There are no leases whose keys you may read')}
-    hint=${t('Registrations and locks have leases. To grant one by hand:')} command="etcdctl lease grant 300" />`;
+    hint=${t('Registrations and locks use leases. To grant one manually:')} command="etcdctl lease grant 300" />`;
 }
 
 export function LeasesPage({ data, params, status, canChange }) {
   const title = params.lease
     ? html`<a href=${linkTo('leases')}>${t('All leases')}</a> <span class="muted">/</span> ${params.lease}`
-    : html`${t('All leases')} ${data.count !== undefined && html`<span class="muted">${t('{count} in all', data)}</span>`}`;
+    : html`${t('All leases')} ${data.count !== undefined && html`<span class="muted">${t('{count} total', data)}</span>`}`;
   const find = event => {
     event.preventDefault();
     location.assign(linkTo('leases', { lease: event.target.elements.lease.value.trim() }));
   };
   const form = html`<form onSubmit=${find}>
-    <input type="search" name="lease" aria-label=${t('Find a lease by its id')} placeholder=${t('Find a lease by its id')} />
+    <input type="search" name="lease" aria-label=${t('Find a lease by ID')} placeholder=${t('Find a lease by ID')} />
   </form>`;
   return html`<${Incomplete} when=${data.isIncomplete} />
-    ${data.past && html`<${Notice}>${t('For the past, only leases with keys are known, without the time that they had left.')}<//>`}
+    ${data.past && html`<${Notice}>${t('Past revisions show only leases with keys, without their remaining time.')}<//>`}
     <${Card} title=${title} actions=${form}>
       ${data.leases.length ? html`<${Table} rows=${data.leases} keyOf=${lease => lease.id} columns=${[
         [t('Lease'), ({ id }) => html`<a class="mono" href=${linkTo('leases', { lease: id })}>${id}</a>`, 'narrow'],

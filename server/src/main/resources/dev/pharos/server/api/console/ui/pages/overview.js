@@ -5,7 +5,7 @@ import { formatMicros, formatNumber, formatSize, t } from '../text.js';
 import { html } from '../view.js';
 
 const keysLink = () => [t('Show the keys'), linkTo('keys')];
-const topLink = sort => () => [t('Show who causes it'), linkTo('top', { sort })];
+const topLink = sort => () => [t('Show top clients'), linkTo('top', { sort })];
 const proxyLink = details => [t('Show the proxy'), linkTo('haproxy', details)];
 
 /** The pages that say more about a problem, by its code. The server has the texts. */
@@ -18,7 +18,7 @@ const LINKS = {
   'leases-leak': topLink('unusedLeases'),
   'hot-key': topLink('watches'),
   'service-unavailable': details => [t('Show the instances'), linkTo('services', details)],
-  'service-vanished': details => [t('Show the departures'), linkTo('services', details)],
+  'service-vanished': details => [t('Show deregistrations'), linkTo('services', details)],
   'proxy-pinned': proxyLink,
   'proxy-failing': proxyLink,
 };
@@ -40,12 +40,12 @@ function Problem({ problem }) {
   </li>`;
 }
 
-function Verdict({ data }) {
+function Health({ data }) {
   if (data.problems.length) {
     return html`<ul class="problems">${data.problems.map(problem => html`<${Problem} problem=${problem} />`)}</ul>`;
   }
   return data.members && html`<div class="notice good">
-    <h2>${data.past ? t('No problem is known at this moment') : t('The cluster is healthy')}</h2>
+    <h2>${data.past ? t('No known problems at this time') : t('The cluster is healthy')}</h2>
   </div>`;
 }
 
@@ -57,7 +57,7 @@ function Figure({ label, value, note, link }) {
 
 function tolerance(failures) {
   if (failures < 0) return t('no quorum');
-  return failures === 0 ? t('one more failure stops the cluster') : t('{failures} may fail', { failures });
+  return failures === 0 ? t('one more failure stops the cluster') : t('failures tolerated: {failures}', { failures });
 }
 
 function Figures({ data }) {
@@ -67,7 +67,7 @@ function Figures({ data }) {
     <${Figure} label=${t('Members up')} value=${of(reachable, data.members?.length)}
       note=${data.members && tolerance(data.toleratedFailures)} />
     <${Figure} label=${t('Services')} value=${formatNumber(data.services)} link=${linkTo('services')} />
-    <${Figure} label=${t('Instances taking calls')} value=${of(data.available, data.instances)} link=${linkTo('services')} />
+    <${Figure} label=${t('Available instances')} value=${of(data.available, data.instances)} link=${linkTo('services')} />
     <${Figure} label=${t('Keys')} value=${formatNumber(data.keys)} link=${linkTo('keys')}
       note=${data.oldestTime && html`${t('history since')} <${Time} millis=${data.oldestTime} />`} />
   </div>`;
@@ -127,17 +127,17 @@ function Certificates({ members }) {
 }
 
 export function OverviewPage({ data, status, isConnected }) {
-  return html`${isConnected && html`<${Verdict} data=${data} />`}
+  return html`${isConnected && html`<${Health} data=${data} />`}
     <${Figures} data=${data} />
     ${data.members
       ? html`<${Members} members=${data.members} isPast=${Boolean(data.past)} />
         ${!data.past && html`<${Traffic} members=${data.members} now=${status.time} />`}
         <${Certificates} members=${data.members} />`
       : html`<${Card} title=${t('Members')}>
-        <${Empty} title=${t('This member doesn’t remember that moment')}
-          hint=${t('Members, users and roles are only remembered since its last start.')} />
+        <${Empty} title=${t('No data for this point in time')}
+          hint=${t('The history of members, users and roles begins when this member last started.')} />
       <//>`}
-    ${data.events.length > 0 && html`<${Card} title=${t('Recent changes of the cluster')}>
+    ${data.events.length > 0 && html`<${Card} title=${t('Recent cluster events')}>
       <${Table} rows=${data.events} columns=${[
         [t('When'), event => html`<${Time} millis=${event.time} />`, 'narrow'],
         [t('Event'), event => EVENTS[event.code](event)],

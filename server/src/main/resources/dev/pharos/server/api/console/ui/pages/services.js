@@ -20,7 +20,7 @@ const CAUSES = {
   left: () => [t('left'), ''],
   expired: () => [t('lease expired'), 'bad'],
   revoked: () => [t('lease revoked'), 'warning'],
-  removed: () => [t('removed by hand'), 'warning'],
+  removed: () => [t('removed manually'), 'warning'],
   unknown: () => [t('gone'), ''],
 };
 
@@ -29,14 +29,14 @@ function Status({ status, count }) {
   return html`<${Badge} tone=${tone}>${count === undefined ? name : `${formatNumber(count)} ${name}`}<//>`;
 }
 
-/** Runs an operation on an instance's override, unless somebody else has changed that since the page showed it. */
+/** Runs an operation on an instance's override, unless the override has changed since the page showed it. */
 async function changeOverride(instance, operation) {
   const compare = { key: gatewayKey(instance.overrideKey), target: 'MOD', mod_revision: instance.override?.modRevision ?? 0 };
   const { succeeded } = await call('kv/txn', { compare: [compare], success: [operation] });
-  if (!succeeded) throw new Error(t('Somebody else has just changed this. Cancel, and look at it again.'));
+  if (!succeeded) throw new Error(t('Another client just changed this override. Cancel, and review it.'));
 }
 
-/** Like `pharos services`, it keeps the other part of an override, and an expiry ends all of it. */
+/** Like `pharos services`, keeps the other fields of an override. All fields expire together. */
 function askForOverride(instance, { title, explanation, field, changeOf }) {
   const before = instance.override ?? {};
   confirmChange({
@@ -45,9 +45,9 @@ function askForOverride(instance, { title, explanation, field, changeOf }) {
     body: html`<p>${explanation}</p>
       ${field}
       <${Field} label=${t('Reason')}><input name="reason" defaultValue=${before.reason} /><//>
-      <${Field} label=${t('Undo automatically')} hint=${t('A restart of the instance doesn’t undo it.')}>
+      <${Field} label=${t('Expire the override')} hint=${t('The override survives instance restarts.')}>
         <select name="seconds">
-          ${before.hasLease && html`<option value="keep">${t('as set before')}</option>`}
+          ${before.hasLease && html`<option value="keep">${t('keep the current expiry')}</option>`}
           <option value="">${t('never')}</option>
           ${[300, 1800, 7200, 86400].map(seconds => html`<option value=${seconds}>
             ${t('after {duration}', { duration: formatSeconds(seconds) })}
@@ -68,29 +68,29 @@ function ResetButton({ instance }) {
   const reset = () => confirmChange({
     title: t('Reset {id}', instance),
     submit: t('Reset'),
-    body: html`<p>${t('The status and the weight that the instance reports apply again.')}</p>`,
+    body: html`<p>${t('The instance returns to the status and weight that it reports.')}</p>`,
     action: () => changeOverride(instance, { request_delete_range: { key: gatewayKey(instance.overrideKey) } }),
   });
   return html`<button aria-label="${t('Reset')}: ${instance.id}" onClick=${reset}>${t('Reset')}</button>`;
 }
 
 function Actions({ instance, isLast }) {
-  const warning = isLast && html`<${Notice} tone="bad">${t('No other instance on this page takes calls.')}<//>`;
+  const warning = isLast && html`<${Notice} tone="bad">${t('No other instance on this page accepts calls.')}<//>`;
   const drain = () => askForOverride(instance, {
     title: t('Drain {id}', instance),
-    explanation: t('The instance finishes its calls and gets no new ones.'),
+    explanation: t('The instance finishes its calls and receives no new ones.'),
     field: warning,
     changeOf: () => ({ status: 'draining' }),
   });
   const maintain = () => askForOverride(instance, {
     title: t('Put {id} into maintenance', instance),
-    explanation: t('The instance gets no calls.'),
+    explanation: t('The instance receives no calls.'),
     field: warning,
     changeOf: () => ({ status: 'maintenance' }),
   });
   const weigh = () => askForOverride(instance, {
     title: t('Change the weight of {id}', instance),
-    explanation: t('Calls are shared in proportion to the weights. The default is 100, and 0 stops the calls.'),
+    explanation: t('Calls are distributed in proportion to weight. The default is 100, and 0 stops all calls.'),
     field: html`<${Field} label=${t('Weight')}>
       <input name="weight" type="number" min="0" max="1000000" required defaultValue=${instance.weight} />
     <//>`,
@@ -108,7 +108,7 @@ function Actions({ instance, isLast }) {
 function Override({ override }) {
   return override && html`<small>
     ${t('set by an operator')}${override.reason && `: ${override.reason}`}
-    ${override.expires && html`<br />${t('ends in')} <${Countdown} until=${override.expires} />`}
+    ${override.expires && html`<br />${t('expires in')} <${Countdown} until=${override.expires} />`}
   </small>`;
 }
 
@@ -144,7 +144,7 @@ function Instances({ data, params, canChange }) {
 function Services({ services, filter }) {
   return html`<${Table} rows=${services} keyOf=${service => service.name} classOf=${service => (service.available ? '' : 'bad')} columns=${[
     [t('Service'), ({ name }) => html`<a href=${linkTo('services', { service: name, filter })}><strong>${name}</strong></a>`],
-    [t('Taking calls'), ({ available, instances }) => html`<span class="dot ${available === instances ? 'good' : available ? 'warning' : 'bad'}"></span>
+    [t('Available'), ({ available, instances }) => html`<span class="dot ${available === instances ? 'good' : available ? 'warning' : 'bad'}"></span>
       ${formatNumber(available)} / ${formatNumber(instances)}`],
     [t('Status'), ({ statuses }) => html`<div class="actions">
       ${Object.keys(STATUSES).filter(status => statuses[status]).map(status => html`<${Status} status=${status} count=${statuses[status]} />`)}
@@ -159,8 +159,8 @@ function NoInstances({ params, status }) {
     return html`<${Empty} title=${t('No instance matches the filter')}
       hint=${t('Use words, or terms such as zone=a, tag=canary, status=up or a metadata key with its value.')} />`;
   }
-  return html`<${Empty} title=${status.isRoot ? t('No instance is registered') : t('No instance that you may see is registered')}
-    hint=${t('Call DiscoveryClient.register in Java, or register any program:')}
+  return html`<${Empty} title=${status.isRoot ? t('No instance is registered') : t('There are no instances that you may read')}
+    hint=${t('Call DiscoveryClient.register in Java, or register any process:')}
     command="pharos services register ${params.service ?? 'orders'} --port http=8080" />`;
 }
 
@@ -170,8 +170,8 @@ function Events({ events, status }) {
     return html`<${Badge} tone=${tone}>${name}<//> ${event.user && html`<span class="muted">${t('by {user}', event)}</span>`}`;
   };
   const before = ({ service, revision }) => revision > status.oldestRevision
-    && html`<a href=${linkTo('services', { service, revision: revision - 1, time: '' })}>${t('Show the moment before')}</a>`;
-  return events.length > 0 && html`<${Card} title=${t('Arrivals and departures')}>
+    && html`<a href=${linkTo('services', { service, revision: revision - 1, time: '' })}>${t('Show the previous state')}</a>`;
+  return events.length > 0 && html`<${Card} title=${t('Registration events')}>
     <${Table} rows=${events} columns=${[
       [t('When'), event => html`<${Time} millis=${event.time} />`, 'narrow'],
       [t('Instance'), event => html`<strong>${event.service}</strong> ${event.id}`],
@@ -197,7 +197,7 @@ export function ServicesPage({ data, params, status, canChange }) {
       ${list}
       ${pairs(data.settings).length > 0 && html`<p class="card-foot">${t('Settings')} <${Tags} values=${pairs(data.settings)} /></p>`}
     <//>
-    ${data.overridesWithoutInstance?.length > 0 && html`<${Card} title=${t('Overrides that wait for their instance')}>
+    ${data.overridesWithoutInstance?.length > 0 && html`<${Card} title=${t('Overrides of absent instances')}>
       <${Table} rows=${data.overridesWithoutInstance} columns=${[
         [t('Instance'), instance => instance.id],
         [t('Status'), ({ override }) => html`${override?.status && html`<${Status} status=${override.status} />`}<${Override} override=${override} />`],

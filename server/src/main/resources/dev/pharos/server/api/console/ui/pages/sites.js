@@ -38,10 +38,10 @@ export function SitesPage({ data, params }) {
         [t('Lag'), link => (link.state === 'current' ? `${formatNumber(link.lagMillis)} ms` : '–'), 'number'],
         [t('Agent'), link => link.agent],
         [t('Problem'), link => link.problem || link.skipped || '–', 'wide'],
-      ]} />` : html`<${Empty} title=${t('This site imports from no other one')}
+      ]} />` : html`<${Empty} title=${t('This site imports no other site')}
         hint=${t('An agent copies the exported services of another site:')} command="pharos agent --site b --import a=URLS" />`}
     <//>
-    <${Card} title=${t('Where calls go')}>
+    <${Card} title=${t('Call routing')}>
       ${data.services.length ? html`<${Table} rows=${data.services} keyOf=${service => service.name} columns=${[
         [t('Service'), ({ name }) => html`<a href=${linkTo('services', { service: name, folder: params.folder })}>${name}</a>`],
         [t('Exported'), service => (service.isExported ? t('to other sites') : '–')],

@@ -11,7 +11,7 @@ const measures = () => ({
   writes: [t('Writes'), formatNumber],
   bytesWritten: [t('Written'), formatSize],
   bytesRead: [t('Read'), formatSize],
-  rejected: [t('Refused'), formatNumber],
+  rejected: [t('Rejected'), formatNumber],
   watches: [t('Watches'), formatNumber],
   leases: [t('Leases'), formatNumber],
   unusedLeases: [t('Unused leases'), formatNumber],
@@ -39,9 +39,9 @@ function Quotas({ quotas }) {
       column('keys', t('Keys'), formatNumber),
       column('leases', t('Leases'), formatNumber),
       column('watches', t('Watches'), formatNumber),
-      column('writes-per-second', t('Writes a second'), formatNumber),
-      column('bytes-per-second', t('Written a second'), formatSize),
-    ]} />` : html`<${Empty} title=${t('Nobody has a quota')} command="pharos quota set prefix jobs/ --writes-per-second 50" />`}
+      column('writes-per-second', t('Writes/s'), formatNumber),
+      column('bytes-per-second', t('Bytes/s'), formatSize),
+    ]} />` : html`<${Empty} title=${t('No quotas are set')} command="pharos quota set prefix jobs/ --writes-per-second 50" />`}
   <//>`;
 }
 
@@ -53,17 +53,17 @@ function Choice({ label, name, current, options }) {
 }
 
 export function TopPage({ data, params }) {
-  if (data.needsRoot) return html`<${Notice}>${t('This page needs the role root, because it shows all users and keys.')}<//>`;
+  if (data.needsRoot) return html`<${Notice}>${t('This page requires the root role because it shows all users and keys.')}<//>`;
   const plain = row => html`<span class="mono">${row.name}</span>`;
-  const prefix = ({ name }) => (name ? html`<a class="mono" href=${linkTo('keys', { prefix: name })}>${name}</a>` : t('(no folder)'));
+  const prefix = ({ name }) => (name ? html`<a class="mono" href=${linkTo('keys', { prefix: name })}>${name}</a>` : t('(no prefix)'));
   const sorts = Object.fromEntries(Object.entries(measures()).map(([name, [heading]]) => [name, heading]));
-  return html`${data.past && html`<${Notice}>${t('This page always shows the present.')}<//>`}
+  return html`${data.past && html`<${Notice}>${t('This page always shows current data.')}<//>`}
     ${data.isCounting && html`<${Notice}>${t('The keys are still being counted.')}<//>`}
     ${data.missingMembers.length > 0 && html`<${Notice} tone="warning">
-      ${t('Without the calls and watches of members that are down, or are etcd: {members}', { members: data.missingMembers.join(', ') })}
+      ${t('Calls and watches are missing for members that are down or run etcd: {members}', { members: data.missingMembers.join(', ') })}
     <//>`}
     <${Choice} label=${t('Time')} name="window" current=${data.window} options=${{ minute: t('Last minute'), hour: t('Last hour') }} />
-    <${Choice} label=${t('Order')} name="sort" current=${params.sort ?? ''} options=${{ '': t('Everything'), ...sorts }} />
+    <${Choice} label=${t('Sort by')} name="sort" current=${params.sort ?? ''} options=${{ '': t('Overall'), ...sorts }} />
     <${Ranking} title=${t('Users')} rows=${data.users} showName=${plain} />
     <${Ranking} title=${t('Prefixes')} rows=${data.prefixes} showName=${prefix} />
     <${Ranking} title=${t('Addresses')} rows=${data.addresses} showName=${plain} />
