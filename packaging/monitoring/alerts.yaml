@@ -13,7 +13,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no leader"
           description: >-
-            Clients of this member can neither write nor renew leases. Start the members that are down. Run: pharos doctor
+            Clients of this member can neither write nor renew leases. Start the members that are down.
+            Run: pharos doctor
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosnoleader
       - alert: PharosMemberDown
         expr: |
@@ -218,7 +219,8 @@ groups:
             Keys and leases use {{ $value | humanizePercentage }} of their memory limit.
             {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='writes_1h'}))" $labels.job | query }}The most writes in the last hour came from {{ . | first | label "tenant" }}.{{ end }}
           description: >-
-            Delete keys and compact, or increase PHAROS_HEAP. To see who owns the keys, run: pharos top --once --sort keys
+            Delete keys and compact, or increase PHAROS_HEAP. To see who owns the keys, run:
+            pharos top --once --sort keys
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosmemorynearlyfull
       - alert: PharosCallsRefused
         expr: sum by (job) (rate(pharos_rejections_total[1m])) > 0
@@ -281,7 +283,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Instances of {{ $labels.service }} keep expiring"
-          description: "The instances crash, pause, or cannot reach the cluster. Check their logs, and run: pharos doctor"
+          description: "The instances crash, pause, or cannot reach the cluster. Check their logs. Run: pharos doctor"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosinstancesexpire
       - alert: PharosLinkStale
         expr: max by (job, site, prefix) (pharos_link_current) == 0

@@ -34,17 +34,17 @@ public final class CauseAnalysis {
             ProblemKind.LEASES_LEAK, new Cause(Window.MINUTE, Measure.UNUSED_LEASES, "leases without keys"),
             ProblemKind.HOT_KEY, new Cause(Window.MINUTE, Measure.WATCHES, "watches"));
 
-    private static final Map<ProblemKind, Cure> CURES = Map.of(
-            ProblemKind.STORE_FILLING, new Cure("--bytes-per-second 1KiB", "kilobytes", 1024),
-            ProblemKind.LEASES_LEAK, new Cure("--leases 100", "leases", 1),
-            ProblemKind.HOT_KEY, new Cure("--writes-per-second 1", "watchers", 1));
+    private static final Map<ProblemKind, Remedy> REMEDIES = Map.of(
+            ProblemKind.STORE_FILLING, new Remedy("--bytes-per-second 1KiB", "kilobytes", 1024),
+            ProblemKind.LEASES_LEAK, new Remedy("--leases 100", "leases", 1),
+            ProblemKind.HOT_KEY, new Remedy("--writes-per-second 1", "watchers", 1));
 
-    /** A part of a folder is named in its place if it has this much of it. */
+    /** A sub-prefix is reported instead of its top-level prefix if it has at least this share of the usage. */
     private static final double DOMINANT_SHARE = 0.8;
 
     private final ClusterUsage usage;
     private final ClusterSnapshot cluster;
-    private final String registryFolder;
+    private final String registryPrefix;
     private final boolean hasUsers;
     private final Map<Window, UsageTable> tables = new EnumMap<>(Window.class);
 
@@ -52,11 +52,11 @@ public final class CauseAnalysis {
      * The result for one problem.
      *
      * @param cause lists the heaviest clients
-     * @param command limits one of them, if that is justified and safe
+     * @param command limits one of these clients, if that is justified and safe
      */
     public record Advice(String cause, Optional<String> command) {}
 
-    /** Where the clients that cause a problem lead. */
+    /** The window and the measure in which the clients that cause a problem rank highest. */
     private record Cause(Window window, Measure measure, String unit) {
         String describe(Usage row) {
             return row.get(measure) / (measure == Measure.BYTES_WRITTEN ? 1024 : 1) + " " + unit;
@@ -64,12 +64,12 @@ public final class CauseAnalysis {
     }
 
     /**
-     * The quota that ends a problem. For the wrong client it is an outage, so a suspect must explain half of it.
+     * The quota that fixes a problem. Limiting the wrong client is an outage, so a suspect must cause half the load.
      *
-     * @param detail of the problem, which says how large it is
-     * @param scale of that detail, in the measure of the cause
+     * @param detail the name of the problem's detail that holds its size
+     * @param scale converts that detail to the unit of the cause's measure
      */
-    private record Cure(String flag, String detail, long scale) {
+    private record Remedy(String flag, String detail, long scale) {
         boolean isJustified(long ofSuspect, ClusterProblem problem) {
             return problem.details().get(detail) instanceof Long measured && 2 * ofSuspect >= measured * scale;
         }
@@ -82,10 +82,10 @@ public final class CauseAnalysis {
         }
     }
 
-    public CauseAnalysis(ClusterUsage usage, ClusterSnapshot cluster, String registryFolder, boolean hasUsers) {
+    public CauseAnalysis(ClusterUsage usage, ClusterSnapshot cluster, String registryPrefix, boolean hasUsers) {
         this.usage = usage;
         this.cluster = cluster;
-        this.registryFolder = registryFolder;
+        this.registryPrefix = registryPrefix;
         this.hasUsers = hasUsers;
     }
 
@@ -99,19 +99,19 @@ public final class CauseAnalysis {
         String text = suspects.stream()
                 .map(suspect -> suspect.subject() + " (" + cause.describe(suspect.row()) + ")")
                 .collect(Collectors.joining(", "));
-        Optional<String> command = Optional.ofNullable(CURES.get(problem.kind()))
-                .flatMap(cure -> suspects.stream()
-                        .filter(suspect -> cure.isJustified(suspect.row().get(cause.measure()), problem)
+        Optional<String> command = Optional.ofNullable(REMEDIES.get(problem.kind()))
+                .flatMap(remedy -> suspects.stream()
+                        .filter(suspect -> remedy.isJustified(suspect.row().get(cause.measure()), problem)
                                 && canBeLimited(suspect, cause))
                         .findFirst()
-                        .map(suspect -> commandFor(suspect, problem, cure)));
+                        .map(suspect -> commandFor(suspect, problem, remedy)));
         return Optional.of(new Advice(text, command));
     }
 
-    private String commandFor(Suspect suspect, ClusterProblem problem, Cure cure) {
+    private String commandFor(Suspect suspect, ClusterProblem problem, Remedy remedy) {
         return problem.kind() == ProblemKind.LEASES_LEAK && hasLeaseLimit(suspect)
                 ? "pharos quota clean " + suspect.subject() + " --yes   # after you have stopped the client"
-                : "pharos quota set " + suspect.subject() + " " + cure.flag();
+                : "pharos quota set " + suspect.subject() + " " + remedy.flag();
     }
 
     private boolean hasLeaseLimit(Suspect suspect) {
@@ -121,15 +121,15 @@ public final class CauseAnalysis {
                         && quota.limits().containsKey(Quota.Limit.LEASES));
     }
 
-    /** Those who watch a hot key don't write it, and a limit for the registry would stop registrations and drains. */
+    /** The watchers of a hot key are not its writers, and limiting the registry would stop registrations and drains. */
     private boolean canBeLimited(Suspect suspect, Cause cause) {
         String name = suspect.name();
         return switch (suspect.kind()) {
             case "user" -> !name.equals("root") && cause.measure() != Measure.WATCHES;
             case "prefix" ->
                 !name.contains("%")
-                        && Stream.of(registryFolder, DiscoveryKeys.defaults().folder(), SiteKeys.COPIES)
-                                .noneMatch(kept -> name.startsWith(kept) || kept.startsWith(name));
+                        && Stream.of(registryPrefix, DiscoveryKeys.defaults().folder(), SiteKeys.COPIES)
+                                .noneMatch(reserved -> name.startsWith(reserved) || reserved.startsWith(name));
             default -> cause.measure() == Measure.UNUSED_LEASES && !hasUsers;
         };
     }
@@ -141,16 +141,16 @@ public final class CauseAnalysis {
         ToDoubleFunction<Usage> ofPrefix = cause.measure() == Measure.WATCHES
                 ? row -> amount.applyAsDouble(row) * (double) row.get(Measure.WRITES)
                 : amount;
-        Optional<Suspect> folder =
+        Optional<Suspect> topLevel =
                 heaviest("prefix", ClusterUsage.prefixes(table, List.of(Dimension.FOLDER)), ofPrefix);
         ToDoubleFunction<Usage> share =
                 cause.measure() == Measure.WATCHES ? row -> (double) row.get(Measure.WRITES) : amount;
-        double ofFolder = folder.map(one -> share.applyAsDouble(one.row())).orElse(0.0);
+        double ofTopLevel = topLevel.map(one -> share.applyAsDouble(one.row())).orElse(0.0);
         List<Suspect> suspects = new ArrayList<>();
         heaviest("user", table.rows(Dimension.USER), amount).ifPresent(suspects::add);
         heaviest("prefix", ClusterUsage.prefixes(table, List.of(Dimension.PART)), ofPrefix)
-                .filter(part -> share.applyAsDouble(part.row()) >= DOMINANT_SHARE * ofFolder)
-                .or(() -> folder)
+                .filter(part -> share.applyAsDouble(part.row()) >= DOMINANT_SHARE * ofTopLevel)
+                .or(() -> topLevel)
                 .ifPresent(suspects::add);
         heaviest("address", table.rows(Dimension.ADDRESS), amount).ifPresent(suspects::add);
         return suspects;

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 
 /**
  * Observes the cluster, and keeps the times of revisions for automatic compaction. It samples this
- * member once a second, and asks the others for their reports only while somebody wants them. Thread-safe.
+ * member once a second, and asks the others for their reports only on demand. Thread-safe.
  */
 public final class ClusterMonitor implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ClusterMonitor.class.getName());
@@ -38,7 +38,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long POLL_WAIT_MILLIS = 250;
     private static final long DOCTOR_WAIT_MILLIS = 3000;
-    private static final CompletableFuture<?> ANSWERED = CompletableFuture.completedFuture(null);
+    private static final CompletableFuture<?> COMPLETED = CompletableFuture.completedFuture(null);
 
     private final MemberContext member;
     private final MemberReporter reporter;
@@ -49,8 +49,8 @@ public final class ClusterMonitor implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("cluster-monitor", true));
     private final Map<Long, MemberStatus> statuses = new ConcurrentHashMap<>();
 
-    /** The last question to each member. Changed under the lock of {@code this}. */
-    private final Map<Long, CompletableFuture<?>> questions = new ConcurrentHashMap<>();
+    /** The last request to each member. Changed under the lock of {@code this}. */
+    private final Map<Long, CompletableFuture<?>> requests = new ConcurrentHashMap<>();
 
     /** Oldest first. */
     @GuardedBy("this")
@@ -63,12 +63,12 @@ public final class ClusterMonitor implements AutoCloseable {
     private CompletableFuture<?> lastPoll = CompletableFuture.completedFuture(null);
 
     /**
-     * The last answer of a member.
+     * The last response of a member.
      *
-     * @param report empty for a member of etcd, which only tells its version
+     * @param report empty for an etcd member, which only reports its version
      */
     public record MemberStatus(String version, Optional<MemberReport> report, long receivedMillis) {
-        /** A member whose answer is older than ten seconds may have recovered since. */
+        /** A member whose response is older than ten seconds may have recovered since. */
         boolean isCurrent(ClusterSnapshot cluster) {
             return cluster.sinceMillis() - receivedMillis < 10_000;
         }
@@ -94,7 +94,7 @@ public final class ClusterMonitor implements AutoCloseable {
     /**
      * Starts to sample. Call it when the member has applied its log, or old revisions get the time of the start.
      *
-     * @param afterSample runs after each sample, never twice at a time
+     * @param afterSample runs after each sample, never concurrently
      */
     public void start(Runnable afterSample) {
         timeline.load(member.store().revision());
@@ -106,7 +106,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private void sample(Runnable afterSample) {
         try {
             ClusterSnapshot current = current();
-            remember(current);
+            addSnapshot(current);
             timeline.sample(member.store().revision(), current.sinceMillis());
             reporter.sample(hasOldData());
             afterSample.run();
@@ -120,7 +120,7 @@ public final class ClusterMonitor implements AutoCloseable {
         return timeline.revisionAt(dueMillis).orElse(0) > 1;
     }
 
-    private synchronized void remember(ClusterSnapshot current) {
+    private synchronized void addSnapshot(ClusterSnapshot current) {
         if (snapshots.isEmpty() || !snapshots.getLast().hasSameState(current)) {
             snapshots.add(current);
         }
@@ -160,7 +160,7 @@ public final class ClusterMonitor implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the last answer of each member that has given one. Blocks briefly if it is time to ask again. */
+    /** Returns the last status of each member that has responded. Blocks briefly if a new poll is due. */
     public Map<Long, MemberStatus> statuses() throws InterruptedException {
         try {
             poll().get();
@@ -170,10 +170,10 @@ public final class ClusterMonitor implements AutoCloseable {
         return Map.copyOf(statuses);
     }
 
-    /** Waits longer than {@link #statuses} does, and returns the connected members that have still not answered. */
+    /** Waits longer than {@link #statuses} does, and returns the connected members that have still not responded. */
     public List<ClusterMember> findSilentMembers() {
         detach(poll());
-        CompletableFuture.allOf(questions.values().toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, DOCTOR_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
         ClusterSnapshot cluster = current();
@@ -191,26 +191,26 @@ public final class ClusterMonitor implements AutoCloseable {
             ClusterSnapshot cluster = current();
             statuses.keySet()
                     .retainAll(cluster.members().stream().map(ClusterMember::id).toList());
-            questions.values().removeIf(CompletableFuture::isDone);
+            requests.values().removeIf(CompletableFuture::isDone);
             statuses.put(member.memberId(), MemberStatus.of(reporter.report()));
-            List<CompletableFuture<?>> answers = new ArrayList<>();
+            List<CompletableFuture<?>> responses = new ArrayList<>();
             for (ClusterMember peer : cluster.members()) {
                 if (peer.id() != member.memberId()
                         && !cluster.unreachable().contains(peer.id())
-                        && questions.getOrDefault(peer.id(), ANSWERED).isDone()) {
-                    CompletableFuture<?> answer = ask(peer);
-                    questions.put(peer.id(), answer);
-                    answers.add(answer);
+                        && requests.getOrDefault(peer.id(), COMPLETED).isDone()) {
+                    CompletableFuture<?> response = requestStatus(peer);
+                    requests.put(peer.id(), response);
+                    responses.add(response);
                 }
             }
-            lastPoll = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+            lastPoll = CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
                     .completeOnTimeout(null, POLL_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
         return lastPoll;
     }
 
-    /** A member that doesn't answer keeps its last status, whose age shows that. */
-    private CompletableFuture<?> ask(ClusterMember peer) {
+    /** A member that does not respond keeps its last status, which becomes outdated. */
+    private CompletableFuture<?> requestStatus(ClusterMember peer) {
         return peers.report(peer)
                 .thenApply(json -> MemberStatus.of(MemberReporter.parse(json)))
                 .exceptionallyCompose(noReport -> !(CompletionCause.of(noReport) instanceof PeerRejectedException)

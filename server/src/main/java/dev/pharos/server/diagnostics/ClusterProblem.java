@@ -7,10 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Something in the cluster that needs an operator.
+ * A problem in the cluster that needs an operator's attention.
  *
  * @param isCritical whether clients are affected already
- * @param details the values that the texts of its kind name; clients may have chosen some of them
+ * @param details the values for the placeholders in the texts of its kind; clients may have chosen some of them
  */
 public record ClusterProblem(ProblemKind kind, boolean isCritical, Map<String, Object> details) {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
@@ -19,7 +19,7 @@ public record ClusterProblem(ProblemKind kind, boolean isCritical, Map<String, O
         return new ClusterProblem(kind, false, details);
     }
 
-    /** Returns a text of this problem's kind with the details. */
+    /** Replaces the placeholders in a string with the details. */
     public String fill(String text) {
         return fill(text, TerminalText::line);
     }

@@ -27,7 +27,7 @@ public final class ClusterRules {
 
     private static final long MAX_PERCENT = 80;
 
-    /** Of the quota, in an hour: history is compacted from there on, but not that of the last hour. */
+    /** Growth per hour, in percent of the quota. Compaction starts at this level, but keeps the last hour. */
     private static final long MAX_HOURLY_PERCENT = 70;
 
     private static final long MAX_SYNC_MILLIS = 50;
@@ -35,7 +35,7 @@ public final class ClusterRules {
     private static final long MAX_EVENTS_PER_SECOND = 2000;
     private static final long MAX_EVENTS_PER_REVISION = 100;
 
-    /** Besides two for each connection: a program has a lease also while it holds nothing. */
+    /** In addition to two per connection, because an idle client keeps its lease. */
     private static final long MAX_UNUSED_LEASES = 1000;
 
     private static final Duration CERTIFICATE_WARNING = Duration.ofDays(30);
@@ -83,8 +83,8 @@ public final class ClusterRules {
         return Math.max(0, committed - report.appliedIndex());
     }
 
-    private void warnIf(boolean holds, ProblemKind kind, Map<String, Object> details) {
-        if (holds) {
+    private void warnIf(boolean condition, ProblemKind kind, Map<String, Object> details) {
+        if (condition) {
             problems.add(ClusterProblem.warning(kind, details));
         }
     }
@@ -123,7 +123,7 @@ public final class ClusterRules {
         long connections = all.stream().mapToLong(Health::connections).sum();
         warnIf(unused > MAX_UNUSED_LEASES + 2 * connections, ProblemKind.LEASES_LEAK, Map.of("leases", unused));
 
-        // A member that doesn't report may have sent the last one.
+        // A member without a report may have sent the last backup.
         if (all.size() == cluster.members().size() && all.stream().anyMatch(Health::hasOldData)) {
             long last = all.stream().mapToLong(Health::backupMillis).max().orElse(0);
             Duration age = Duration.ofMillis(cluster.sinceMillis() - last);
@@ -167,7 +167,7 @@ public final class ClusterRules {
         }
     }
 
-    /** A disk that hangs completes no write, so it has no times. Without a leader, no member gets on. */
+    /** A hung disk completes no write, so it has no latencies. Without a leader, no member makes progress. */
     private boolean isStalled(MemberReport report) {
         MemberReport.Progress earlier = report.health().earlier();
         boolean hasWork = earlier.failedProposals() > 0
@@ -176,7 +176,7 @@ public final class ClusterRules {
         return cluster.leader() != 0 && hasWork && earlier.appliedIndex() == report.appliedIndex();
     }
 
-    /** All members have the same keys, so one of them stands for all. One that catches up grows alone. */
+    /** All members have the same keys, so only one is reported. Uses the least growth, to ignore catching up. */
     private void checkSpace() {
         ToLongFunction<MemberReport> ofQuota =
                 report -> percentOfQuota(report, report.storage().sizeInUse());
@@ -215,14 +215,14 @@ public final class ClusterRules {
                 new HashMap<>(Map.of("member", cluster.nameOf(member.id()), "millis", health.syncMillis()));
         if (member.id() == cluster.leader()) {
             member.clientUrls().stream().findFirst().ifPresent(url -> disk.put("leaderUrl", url));
-            othersThatAreUp(member.id())
+            reachablePeers(member.id())
                     .filter(other -> !other.isLearner())
                     .forEach(other -> disk.put("otherId", other.hexId()));
         }
         warnIf(health.syncMillis() > MAX_SYNC_MILLIS, ProblemKind.DISK_SLOW, disk);
     }
 
-    private Stream<ClusterMember> othersThatAreUp(long id) {
+    private Stream<ClusterMember> reachablePeers(long id) {
         return cluster.members().stream()
                 .filter(other -> other.id() != id && !cluster.unreachable().contains(other.id()));
     }
@@ -231,7 +231,7 @@ public final class ClusterRules {
     private void checkNetwork() {
         record Path(long from, ClusterMember to, long millis) {}
         reports.entrySet().stream()
-                .flatMap(from -> othersThatAreUp(from.getKey())
+                .flatMap(from -> reachablePeers(from.getKey())
                         .map(to -> new Path(
                                 from.getKey(),
                                 to,

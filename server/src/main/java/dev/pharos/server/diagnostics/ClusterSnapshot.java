@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The state of the cluster apart from its keys, as this member saw it from one moment on.
+ * The state of the cluster apart from its keys, as this member has seen it since {@code sinceMillis}.
  *
  * @param leader 0 if there is none
- * @param unreachable the members to which this one has no connection
+ * @param unreachable the members to which this member has no connection
  */
 public record ClusterSnapshot(
         long sinceMillis,

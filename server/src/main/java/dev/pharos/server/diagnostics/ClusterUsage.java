@@ -54,7 +54,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Adds up the usage of all members, and serves that of this member to the others. Thread-safe. */
+/** Adds up the usage of all members, and serves this member's usage to its peers. Thread-safe. */
 public final class ClusterUsage implements RequestHandler, AutoCloseable {
     private static final int MAX_NAMES = 4096;
     private static final int REPORTED_NAMES = 200;
@@ -69,7 +69,7 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
     private final Executor workers;
     private final StoredUsage stored;
 
-    /** The reports that are being made. Those who ask meanwhile share them. */
+    /** The reports in progress, which concurrent callers share. */
     @GuardedBy("this")
     private final Map<Window, CompletableFuture<UsageTable>> reports = new EnumMap<>(Window.class);
 
@@ -81,7 +81,7 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
      */
     public record Sum(UsageTable table, List<ClusterMember> missing, boolean isCounting) {}
 
-    /** @param workers for work that would hold up an event loop */
+    /** @param workers for work that would block an event loop */
     public ClusterUsage(
             MemberContext member,
             TrafficMeter traffic,
@@ -98,7 +98,7 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
         this.stored = new StoredUsage(member::store);
     }
 
-    /** Returns what only this member knows: its traffic, its watches, and the addresses that got leases from it. */
+    /** Returns the local usage: this member's traffic, its watches, and the addresses that got leases from it. */
     private synchronized CompletableFuture<UsageTable> report(Window window) {
         return reports.compute(
                 window,
@@ -164,46 +164,46 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
         return table;
     }
 
-    /** Asks the reachable members for their traffic, watches and leases, and waits for some seconds at most. */
+    /** Asks the reachable members for their traffic, watches and leases, with a timeout of a few seconds. */
     public Sum sumOfMembers(Window window, ClusterSnapshot cluster) {
 
-        Map<ClusterMember, CompletableFuture<Optional<UsageTable>>> answers = new LinkedHashMap<>();
+        Map<ClusterMember, CompletableFuture<Optional<UsageTable>>> responses = new LinkedHashMap<>();
         for (ClusterMember each : member.applied().cluster().state().sorted()) {
-            answers.put(
+            responses.put(
                     each,
                     cluster.unreachable().contains(each.id())
                             ? CompletableFuture.completedFuture(Optional.empty())
-                            : ask(each, window)
+                            : requestUsage(each, window)
                                     .handle((table, failure) -> Optional.ofNullable(table))
                                     .completeOnTimeout(Optional.empty(), PEER_WAIT_SECONDS, TimeUnit.SECONDS));
         }
         UsageTable table = new UsageTable(MAX_NAMES);
         List<ClusterMember> missing = new ArrayList<>();
-        answers.forEach((each, answer) -> answer.join().ifPresentOrElse(table::addAll, () -> missing.add(each)));
+        responses.forEach((each, response) -> response.join().ifPresentOrElse(table::addAll, () -> missing.add(each)));
         addLeases(table, Dimension.USER, owner -> owner.kind() == Tenant.Kind.USER);
         return new Sum(table, missing, false);
     }
 
-    private CompletableFuture<UsageTable> ask(ClusterMember each, Window window) {
+    private CompletableFuture<UsageTable> requestUsage(ClusterMember each, Window window) {
         return each.id() == member.memberId()
                 ? report(window)
                 : peers.usage(each, window.label()).thenApply(ClusterUsage::fromJson);
     }
 
-    /** Adds what the store holds. A user has the keys that it may write, unless it may write all. */
+    /** Adds the sizes in the store. A user is charged for the keys that it may write, unless it may write all keys. */
     public Sum withStore(Sum sum) throws InterruptedException {
         Optional<UsageTable> current = stored.get(STORE_WAIT);
         UsageTable sizes = current.or(stored::last).orElseGet(() -> new UsageTable(MAX_NAMES));
         sum.table().addAll(sizes);
         AuthState auth = member.auth();
         if (auth.isEnabled()) {
-            Map<KeyRange, Long> folders = historyOf(sizes, Dimension.FOLDER);
+            Map<KeyRange, Long> topLevel = historyOf(sizes, Dimension.FOLDER);
             Map<KeyRange, Long> parts = historyOf(sizes, Dimension.PART);
             for (String user : auth.userNames()) {
                 Usage row = new Usage();
                 auth.permissionsOf(user).writableRanges().stream()
                         .filter(range -> !range.isAll())
-                        .forEach(range -> addSizes(range, folders, parts, row));
+                        .forEach(range -> addSizes(range, topLevel, parts, row));
                 sum.table().add(Dimension.USER, user, row);
             }
         }
@@ -221,11 +221,11 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
         return history;
     }
 
-    private void addSizes(KeyRange range, Map<KeyRange, Long> folders, Map<KeyRange, Long> parts, Usage row) {
+    private void addSizes(KeyRange range, Map<KeyRange, Long> topLevel, Map<KeyRange, Long> parts, Usage row) {
         ReadView view = member.store().view();
         row.add(Measure.KEYS, view.count(range));
         row.add(Measure.LIVE_BYTES, view.pairBytes(range, 0));
-        row.add(Measure.HISTORY_BYTES, Math.max(sumWithin(range, folders), sumWithin(range, parts)));
+        row.add(Measure.HISTORY_BYTES, Math.max(sumWithin(range, topLevel), sumWithin(range, parts)));
     }
 
     private static long sumWithin(KeyRange range, Map<KeyRange, Long> history) {
@@ -235,7 +235,7 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
                 .sum();
     }
 
-    /** Returns the quotas with what is used of them. The watches are those of this member. */
+    /** Returns the quotas with their usage. Watches are counted on this member only. */
     public List<TenantQuotas.Standing> quotas() {
         List<TenantQuotas.Standing> standings = new ArrayList<>();
         for (TenantQuotas.Standing standing : quotas.list()) {
@@ -263,7 +263,7 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
     }
 
     /**
-     * Counts what the store holds for each prefix, only while somebody asks. The first count reads the whole history,
+     * Counts what the store holds for each prefix, on demand. The first count reads the whole history,
      * and later ones only what is new, until the next compaction. Thread-safe.
      *
      * <p>The history of a prefix is what was written since the compaction and isn't live. That leaves out at most one
@@ -274,8 +274,8 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
         private static final int PAGE_EVENTS = 4096;
         private static final long PAGE_BYTES = 1 << 20;
 
-        /** Between two counts, the thread rests this many times as long as it took to visit all keys. */
-        private static final int REST_FACTOR = 20;
+        /** Between two counts, the thread pauses this many times as long as it took to visit all keys. */
+        private static final int PAUSE_FACTOR = 20;
 
         private final Supplier<MvccStore> stores;
         private final ExecutorService thread =
@@ -333,7 +333,7 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
                 row.set(Measure.HISTORY_BYTES, keys.modifiedRevision() > compactRevision ? -keys.pairBytes() : 0);
                 table.addToKey(keys.key().toByteString(), row);
             }
-            nextCountNanos = startNanos + REST_FACTOR * (System.nanoTime() - startNanos);
+            nextCountNanos = startNanos + PAUSE_FACTOR * (System.nanoTime() - startNanos);
             lastResult = Optional.of(table);
             return table;
         }

@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the hashes of the members' keys for an operator. Unlike the leader's checks, it raises no alarm. Each member
- * reads its whole store for it, so all who ask meanwhile share one comparison. Thread-safe.
+ * reads its whole store for it, so concurrent callers share one comparison. Thread-safe.
  */
 public final class DataComparison {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** How long a result waits for the caller to ask again. */
+    /** How long a result is cached, so that a polling caller finds it. */
     private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final MemberContext member;
@@ -51,7 +51,7 @@ public final class DataComparison {
         this.peers = peers;
     }
 
-    /** Starts a comparison unless one runs or has just ended, and returns its result; empty if that takes longer. */
+    /** Starts a comparison unless one is running or has just finished. Returns its result; empty on timeout. */
     public Optional<Result> get(Duration wait) throws InterruptedException {
         try {
             return Optional.of(current().get(wait.toNanos(), TimeUnit.NANOSECONDS));
@@ -77,35 +77,36 @@ public final class DataComparison {
     private Result compare() {
         ClusterSnapshot cluster = monitor.current();
         KeyValueHash own = member.store().hash().hashKv(member.store().revision());
-        Map<ClusterMember, CompletableFuture<PeerHashResponse>> answers = new LinkedHashMap<>();
+        Map<ClusterMember, CompletableFuture<PeerHashResponse>> responses = new LinkedHashMap<>();
         Map<Long, List<ClusterMember>> byHash = new LinkedHashMap<>();
         for (ClusterMember each : cluster.members()) {
             if (each.id() == member.memberId()) {
                 byHash.put(Integer.toUnsignedLong(own.hash()), new ArrayList<>(List.of(each)));
             } else if (!cluster.unreachable().contains(each.id())) {
-                answers.put(each, ask(each, own.revision()));
+                responses.put(each, requestHash(each, own.revision()));
             }
         }
         List<String> skipped = new ArrayList<>();
-        answers.forEach((each, answer) -> {
-            String what = "the data of " + cluster.nameOf(each.id()) + ": ";
+        responses.forEach((each, response) -> {
+            String subject = "the data of " + cluster.nameOf(each.id()) + ": ";
             try {
-                PeerHashResponse hash = answer.join();
+                PeerHashResponse hash = response.join();
                 if (hash.compactRevision() == own.compactRevision()) {
                     byHash.computeIfAbsent(hash.hash(), first -> new ArrayList<>())
                             .add(each);
                 } else {
-                    skipped.add(what + "the member is compacted at a different revision; try again");
+                    skipped.add(subject + "the member is compacted at a different revision; try again");
                 }
             } catch (CompletionException failure) {
-                skipped.add(what + CompletionCause.of(failure).getMessage());
+                skipped.add(subject + CompletionCause.of(failure).getMessage());
             }
         });
-        return new Result(judge(List.copyOf(byHash.values()), cluster, own.revision()), skipped, System.nanoTime());
+        return new Result(
+                findProblems(List.copyOf(byHash.values()), cluster, own.revision()), skipped, System.nanoTime());
     }
 
-    /** A member that lags by a moment lacks the revision at first. */
-    private CompletableFuture<PeerHashResponse> ask(ClusterMember peer, long revision) {
+    /** Retries once, because a slightly lagging member does not have the revision yet. */
+    private CompletableFuture<PeerHashResponse> requestHash(ClusterMember peer, long revision) {
         var request =
                 new PeerClient.PeerHashRequest(member.applied().headerFactory().clusterId(), revision, TIMEOUT);
         return peers.hashKv(peer, request)
@@ -116,22 +117,30 @@ public final class DataComparison {
                         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
     }
 
-    /** Blames members only if most of the whole cluster agrees. */
-    static List<ClusterProblem> judge(List<List<ClusterMember>> groups, ClusterSnapshot cluster, long revision) {
-        List<ClusterMember> most =
+    /** Reports individual members only if a majority of the whole cluster agrees on another hash. */
+    static List<ClusterProblem> findProblems(List<List<ClusterMember>> groups, ClusterSnapshot cluster, long revision) {
+        List<ClusterMember> largest =
                 groups.stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
-        if (groups.size() > 1 && 2 * most.size() <= cluster.members().size()) {
-            String sides = groups.stream().map(DataComparison::names).collect(Collectors.joining(" / "));
+        if (groups.size() > 1 && 2 * largest.size() <= cluster.members().size()) {
+            String groupNames = groups.stream().map(DataComparison::names).collect(Collectors.joining(" / "));
             return List.of(new ClusterProblem(
-                    ProblemKind.DATA_DISPUTED, true, Map.of("members", sides, "revision", revision)));
+                    ProblemKind.DATA_DISPUTED, true, Map.of("members", groupNames, "revision", revision)));
         }
         return groups.stream()
                 .flatMap(List::stream)
-                .filter(each -> !most.contains(each))
+                .filter(each -> !largest.contains(each))
                 .map(each -> new ClusterProblem(
                         ProblemKind.DATA_DIFFERS,
                         true,
-                        Map.of("member", each.name(), "id", each.hexId(), "others", names(most), "revision", revision)))
+                        Map.of(
+                                "member",
+                                each.name(),
+                                "id",
+                                each.hexId(),
+                                "others",
+                                names(largest),
+                                "revision",
+                                revision)))
                 .toList();
     }
 

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Remembers which kind of command deleted keys in recent revisions, and for whom. The store's history doesn't have
- * that. Thread-safe.
+ * Records which kind of command, and which user, deleted keys in recent revisions. The store's history has neither.
+ * Thread-safe.
  */
 public final class DeletionLog {
     private static final int MAX_DELETIONS = 8192;
@@ -40,7 +40,7 @@ public final class DeletionLog {
     private final NavigableMap<Long, Deletion> deletions = new TreeMap<>();
 
     /**
-     * Returns the observer of applied commands, for the apply thread. It goes by the type of the response, because an
+     * Returns the observer of applied commands, for the apply thread. It uses the type of the response, because an
      * entry of a peer may have several commands, of which only one is executed.
      *
      * @param startRevision the revision of the store before the first command
@@ -73,7 +73,7 @@ public final class DeletionLog {
         return false;
     }
 
-    /** The first command of a revision counts: revoking a lease without keys has that of the command before. */
+    /** The first command of a revision wins, because revoking a lease without keys reports the previous revision. */
     private synchronized void add(ResponseHeader header, Deletion deletion) {
         deletions.putIfAbsent(header.getRevision(), deletion);
         if (deletions.size() > MAX_DELETIONS) {
@@ -86,7 +86,7 @@ public final class DeletionLog {
         return find(revision).map(Deletion::cause).equals(Optional.of(Cause.LEASE_EXPIRED));
     }
 
-    /** Returns the command that deleted keys in a revision; empty if it is too long ago. */
+    /** Returns the command that deleted keys in a revision; empty if the revision is too old. */
     public synchronized Optional<Deletion> find(long revision) {
         return Optional.ofNullable(deletions.get(revision));
     }

@@ -3,9 +3,9 @@ package dev.pharos.server.diagnostics;
 import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.network.http.RequestHandler;
 
-/** What a member knows about the health and the load of its cluster. It works whether or not the console is enabled. */
+/** A member's view of the health and the load of its cluster. Available whether or not the console is enabled. */
 public record Diagnostics(ClusterMonitor monitor, ClusterUsage usage, DataComparison data) implements AutoCloseable {
-    /** Returns a handler for the requests of other members that also serves this member's report and usage to them. */
+    /** Wraps the handler of the peer API so that it also serves this member's report and usage. */
     public RequestHandler withReports(RequestHandler peerApi) {
         return exchange -> {
             String path = exchange.head().path();

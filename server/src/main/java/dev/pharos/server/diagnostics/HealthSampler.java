@@ -54,7 +54,7 @@ final class HealthSampler {
         metrics.disk().lastBackup.set(savedBackupSeconds);
     }
 
-    /** Starts the minute anew, so that it doesn't include the replay of the log. */
+    /** Restarts the one-minute window, so that it does not include the replay of the log. */
     void reset() {
         totals.clear();
         progress.clear();
@@ -139,7 +139,7 @@ final class HealthSampler {
         private double lastSum;
         private long lastCount;
 
-        /** Returns the median of the means in milliseconds, so that one hiccup doesn't count; 0 if there are few. */
+        /** Returns the median of the means in milliseconds, which ignores a single spike; 0 if there are few. */
         long sample(Histogram histogram) {
             long count = histogram.count();
             double sum = histogram.sum();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a member reports about itself to the consoles of the others. It travels as JSON with these names, so new
+ * What a member reports about itself to the consoles of the others. It is sent as JSON with these names, so new
  * versions may only add components.
  *
  * @param timeMillis the member's clock when it made the report
@@ -23,13 +23,13 @@ public record MemberReport(
         Health health,
         Settings settings) {
     /**
-     * How the member has lately been.
+     * The recent health of the member.
      *
-     * @param memoryPercent of their share of the heap that keys and leases use
-     * @param syncMillis what a write to the log typically took in the last minute; 0 if there were too few
-     * @param roundTripMillis the same for the other members, by their ids in hexadecimal
+     * @param memoryPercent the heap used by keys and leases, in percent of their limit
+     * @param syncMillis the typical duration of a log write in the last minute; 0 if there were too few writes
+     * @param roundTripMillis the typical round-trip times to the other members, by their ids in hexadecimal
      * @param backupMillis when it last sent a backup; 0 if it never has
-     * @param hasOldData whether it had keys so long ago that they should be in a backup
+     * @param hasOldData whether it has data that is old enough to need a backup
      */
     record Health(
             long memoryPercent,
@@ -49,14 +49,14 @@ public record MemberReport(
     }
 
     /**
-     * How far the member had come 15 seconds ago.
+     * The progress of the member as of 15 seconds ago.
      *
      * @param appliedIndex -1 if it has started or received a snapshot since
      * @param failedProposals since then
      */
     record Progress(long committedIndex, long appliedIndex, long failedProposals) {}
 
-    /** What has happened in some time: growth of the store, events that were sent, and refused calls. */
+    /** Totals over a period: growth of the store, events that were sent, and rejected calls. */
     record Totals(long seconds, long grownBytes, long revisions, long events, long rejections) {
         Totals since(Totals start) {
             return new Totals(
@@ -73,7 +73,7 @@ public record MemberReport(
      *
      * @param hasOpenPeerPort whether peers need no certificate
      * @param openUrls where other machines can connect as clients without a certificate
-     * @param plaintextUrls those of them without TLS
+     * @param plaintextUrls the client URLs without TLS that other machines can reach
      */
     record Settings(
             boolean hasOpenPeerPort,
@@ -92,7 +92,7 @@ public record MemberReport(
     public record Storage(long size, long sizeInUse, long quota, long diskFree, long diskTotal) {}
 
     /**
-     * The certificate of a file that expires first.
+     * The certificate that expires first among those in one file.
      *
      * @param use such as {@code server for clients}
      */

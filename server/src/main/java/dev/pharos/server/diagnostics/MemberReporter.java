@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Makes the {@link MemberReport} of this member, and serves it to the other members. Thread-safe. */
+/** Builds the {@link MemberReport} of this member, and serves it to the other members. Thread-safe. */
 public final class MemberReporter implements RequestHandler {
     private static final long TRAFFIC_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int TRAFFIC_SAMPLES = 60;
@@ -173,7 +173,7 @@ public final class MemberReporter implements RequestHandler {
         return requireNonNull(ReportJson.GSON.fromJson(json, MemberReport.class));
     }
 
-    /** Loaded with the first report, so that a start doesn't pay for it. */
+    /** Loaded with the first report, so that it does not slow down startup. */
     private static final class ReportJson {
         static final Gson GSON = new Gson();
     }

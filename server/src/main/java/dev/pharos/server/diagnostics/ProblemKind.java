@@ -9,15 +9,18 @@ import java.util.Locale;
 public enum ProblemKind {
     NO_LEADER(
             "The cluster has no leader",
-            "Writes fail until a majority of the voting members can reach each other. Start the members that are down. If they are permanently lost, see “Lost quorum” in docs/operate/recovery.md.",
+            "Writes fail until a majority of the voting members can reach each other. Start the members that are down."
+                    + " If they are permanently lost, see “Lost quorum” in docs/operate/recovery.md.",
             "systemctl start pharos   # on each machine whose member is down"),
     QUORUM_AT_RISK(
             "The quorum is at risk: only {up} of {voters} voting members are up",
-            "One more failure stops the cluster. Start any members that are down, and do not restart the others. Tolerating a failure takes three voting members; see “Grow” in docs/operate/operations.md.",
+            "One more failure stops the cluster. Start any members that are down, and do not restart the others."
+                    + " Tolerating a failure takes three voting members; see “Grow” in docs/operate/operations.md.",
             "etcdctl member list -w table"),
     MEMBER_UNREACHABLE(
             "Member {member} is unreachable",
-            "Check that the member is running and reachable at {urls}. If it is permanently lost, see “Replace a dead member” in docs/operate/operations.md.",
+            "Check that the member is running and reachable at {urls}. If it is permanently lost, see “Replace a dead"
+                    + " member” in docs/operate/operations.md.",
             "systemctl restart pharos   # on the machine of {member}"),
     MEMBER_NOT_STARTED(
             "Member {member} was added, but has never started",
@@ -29,7 +32,8 @@ public enum ProblemKind {
             "iostat -x 1   # on the machine of {member}"),
     MEMBER_STALLED(
             "Member {member} is stalled at log entry {entry}",
-            "Writes through this member fail. Its disk may be hung. Check the member’s log and the kernel log, then restart the member.",
+            "Writes through this member fail. Its disk may be hung. Check the member’s log and the kernel log, then"
+                    + " restart the member.",
             "dmesg | tail; systemctl restart pharos   # on the machine of {member}"),
     MEMBER_SILENT(
             "Member {member} is connected, but does not report its status",
@@ -37,11 +41,13 @@ public enum ProblemKind {
             "top -b -n 1 | head -20   # on the machine of {member}"),
     DISK_SLOW(
             "The disk of {member} takes {millis} ms per write",
-            "A write should take less than 10 ms. Stop other processes that use the disk, or put --wal-dir on a dedicated disk. If this member is the leader, transfer leadership in the meantime.",
+            "A write should take less than 10 ms. Stop other processes that use the disk, or put --wal-dir on a"
+                    + " dedicated disk. If this member is the leader, transfer leadership in the meantime.",
             "etcdctl --endpoints {leaderUrl} move-leader {otherId}"),
     NETWORK_SLOW(
             "A round trip from {member} to {peer} takes {millis} ms",
-            "This delays writes. Check the network and the CPU load of both machines. Each distant site needs its own cluster; see docs/operate/sites.md.",
+            "This delays writes. Check the network and the CPU load of both machines. Each distant site needs its own"
+                    + " cluster; see docs/operate/sites.md.",
             "ping {host}   # on the machine of {member}"),
     VERSIONS_DIFFER(
             "The members run different versions: {versions}",
@@ -49,11 +55,13 @@ public enum ProblemKind {
             "systemctl restart pharos   # after installing the new version"),
     DATA_DIFFERS(
             "The keys of {member} differ from those of {others} at revision {revision}",
-            "Keep a copy of the member’s data directory, then replace the member; see “Replace a dead member” in docs/operate/operations.md.",
+            "Keep a copy of the member’s data directory, then replace the member; see “Replace a dead member” in"
+                    + " docs/operate/operations.md.",
             "etcdctl member remove {id}"),
     DATA_DISPUTED(
             "These members have different keys at revision {revision}, and no majority agrees: {members}",
-            "Do not replace any member yet. Start the members that are down, and check again. If there is still no majority, restore a backup.",
+            "Do not replace any member yet. Start the members that are down, and check again. If there is still no"
+                    + " majority, restore a backup.",
             "etcdctl endpoint hashkv --cluster"),
     ALARM_CORRUPT(
             "The members have different data, and requests are rejected",
@@ -74,7 +82,8 @@ public enum ProblemKind {
             "pharos top --once --sort keys"),
     STORE_FILLING(
             "The store of {member} grew by {kilobytes} KiB in the last minute",
-            "At this rate, the store will be full before its history can be compacted. Stop or limit the responsible client:",
+            "At this rate, the store will be full before its history can be compacted. Stop or limit the responsible"
+                    + " client:",
             "pharos top --once --sort bytesWritten"),
     CALLS_REJECTED(
             "Member {member} rejected {calls} calls in the last minute because of a quota or lack of space",

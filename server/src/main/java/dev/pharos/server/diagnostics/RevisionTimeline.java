@@ -15,11 +15,11 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * Remembers when this member applied which revision, because the store has no times. Thread-safe.
+ * Records when this member applied each revision, because the store has no timestamps. Thread-safe.
  *
  * <p>Times are exact to a second until the timeline is full, after 18 hours of constant writes. Then older times get
  * coarser: to about half a minute after a day. It is kept in a file that is never synced: a crash or a full disk only
- * costs some times.
+ * loses some timestamps.
  */
 public final class RevisionTimeline {
     private static final System.Logger LOG = System.getLogger(RevisionTimeline.class.getName());
@@ -78,7 +78,7 @@ public final class RevisionTimeline {
                 lastSampleMillis = period.endMillis();
             }
         } catch (IOException unreadable) {
-            report(unreadable);
+            logFailureOnce(unreadable);
         }
     }
 
@@ -87,10 +87,10 @@ public final class RevisionTimeline {
         return periods.isEmpty() ? 0 : periods.get(periods.size() - 1).revision();
     }
 
-    /** Notes that the store is at this revision now. Blocks for a small write. */
+    /** Records the current revision of the store. Blocks for a small write. */
     synchronized void sample(long revision, long nowMillis) {
         if (lastSampleMillis - nowMillis > MAX_CLOCK_ERROR_MILLIS) {
-            forgetFuture(nowMillis);
+            clampFutureTimes(nowMillis);
         }
         long start = lastSampleMillis;
         lastSampleMillis = Math.max(start, nowMillis);
@@ -99,14 +99,14 @@ public final class RevisionTimeline {
         }
         periods.add(new Period(revision, start, lastSampleMillis));
         if (periods.size() >= maxPeriods) {
-            thin();
+            downsample();
         }
         save();
     }
 
-    /** The clock was ahead. Its times would keep all later revisions from ever being old enough for a compaction. */
+    /** Clamps times from a clock that was ahead, which would keep later revisions from ever being compacted. */
     @GuardedBy("this")
-    private void forgetFuture(long nowMillis) {
+    private void clampFutureTimes(long nowMillis) {
         periods.replaceAll(period -> new Period(
                 period.revision(), Math.min(period.startMillis(), nowMillis), Math.min(period.endMillis(), nowMillis)));
         lastSampleMillis = nowMillis;
@@ -115,7 +115,7 @@ public final class RevisionTimeline {
 
     /** Merges neighbours that together span a small fraction of their age, until a quarter of the timeline is free. */
     @GuardedBy("this")
-    private void thin() {
+    private void downsample() {
         for (double fraction = 16.0 / maxPeriods; periods.size() > maxPeriods / 4 * 3; fraction *= 2) {
             List<Period> kept = new ArrayList<>(periods.subList(0, 1));
             for (Period next : periods.subList(1, periods.size())) {
@@ -150,12 +150,12 @@ public final class RevisionTimeline {
             isFileCurrent = true;
         } catch (IOException unwritable) {
             isFileCurrent = false;
-            report(unwritable);
+            logFailureOnce(unwritable);
         }
     }
 
     @GuardedBy("this")
-    private void report(IOException failure) {
+    private void logFailureOnce(IOException failure) {
         if (!hasReportedFailure) {
             hasReportedFailure = true;
             LOG.log(
@@ -185,15 +185,15 @@ public final class RevisionTimeline {
                 : OptionalLong.of(periods.get(later - 1).revision());
     }
 
-    /** Returns whether this member knows the revision of a time. It doesn't if it has missed changes around then. */
-    public synchronized boolean knows(long millis, long nowMillis) {
+    /** Returns whether the revision at a time is known. It is unknown if this member missed changes at that time. */
+    public synchronized boolean isRevisionKnownAt(long millis, long nowMillis) {
         int later = firstPeriod(period -> period.endMillis() > millis);
         return later == periods.size()
                 || millis <= periods.get(later).startMillis()
                 || timeOf(periods.get(later).revision(), nowMillis).isPresent();
     }
 
-    /** Returns by which times this member had the revisions after one, in order. The last is for the other one. */
+    /** Returns the times of the revisions in {@code (after, through]}, in order. The last is for {@code through}. */
     public synchronized List<RevisionTime> between(long after, long through, long nowMillis) {
         List<RevisionTime> times = new ArrayList<>();
         long revision = after;

@@ -55,8 +55,8 @@ class RevisionTimelineTest {
         assertThat(timeline.timeOf(50, second(600))).hasValue(second(5));
         assertThat(timeline.timeOf(51, second(600))).isEmpty();
         assertThat(timeline.revisionAt(second(300))).hasValue(50);
-        assertThat(timeline.knows(second(300), second(600))).isFalse();
-        assertThat(timeline.knows(second(4) + 500, second(600))).isTrue();
+        assertThat(timeline.isRevisionKnownAt(second(300), second(600))).isFalse();
+        assertThat(timeline.isRevisionKnownAt(second(4) + 500, second(600))).isTrue();
         assertThat(timeline.between(10, timeline.revisionAt(second(600)).orElseThrow(), second(600)))
                 .filteredOn(time -> time.getAwaySinceMillis() != 0)
                 .hasSize(1);

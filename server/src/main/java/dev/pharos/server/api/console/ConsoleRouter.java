@@ -27,7 +27,7 @@ import java.util.zip.CRC32;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Routes the console's requests, and keeps those of other web sites out. Thread-safe. */
+/** Routes the console's requests, and rejects requests from other web sites. Thread-safe. */
 final class ConsoleRouter implements RequestHandler {
     private static final String ROOT = "/ui/";
     private static final String API = "api/";
@@ -90,8 +90,8 @@ final class ConsoleRouter implements RequestHandler {
             ConsoleSessions.requireOwnScript(exchange);
             requireMethod(exchange, "POST");
             sessions.addToken(exchange);
-            return gateway.orElseThrow(() -> new PageException(
-                            403, "the console is read-only because of --enable-grpc-gateway=false"))
+            return gateway.orElseThrow(() ->
+                            new PageException(403, "the console is read-only because of --enable-grpc-gateway=false"))
                     .begin(exchange, "/" + path);
         }
         requireMethod(exchange, "GET", "HEAD");
@@ -134,7 +134,7 @@ final class ConsoleRouter implements RequestHandler {
                 + " img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
                 + " require-trusted-types-for 'script'";
 
-        /** Has no way to name a parent folder. */
+        /** Cannot match a path into a parent directory. */
         private static final Pattern NAME = Pattern.compile("(?:[a-z]+/)?[a-zA-Z-]+\\.([a-z]+)");
 
         private static final Map<String, String> CONTENT_TYPES = Map.of(

@@ -42,8 +42,9 @@ import java.util.regex.Pattern;
  * Logs browsers in, and finds out who sent a request. Thread-safe.
  *
  * <p>A session is an ordinary auth token, split into two random halves. One is in a cookie that scripts can't read. The
- * other is the CSRF token, which the page sends in a header. Neither is of use alone: not to another web site that
- * makes the browser send the cookie, and not to a server on another port of this host, to which browsers send it, too.
+ * other is the CSRF token, which the page sends in a header. Either half alone is useless. This protects against other
+ * web sites that make the browser send the cookie, and against servers on other ports of this host, which also receive
+ * the cookie.
  */
 final class ConsoleSessions {
     private static final String CSRF_HEADER = "X-Pharos-Csrf";
@@ -213,7 +214,7 @@ final class ConsoleSessions {
                 .with("Set-Cookie", cookieName + "=" + base64.encodeToString(xor(plain, csrfToken)) + attributes);
     }
 
-    /** Without a path, the cookie is for the folder of this request, also behind a proxy that changes it. */
+    /** Without a path, the cookie applies to the parent path of this request, even if a proxy rewrites it. */
     private static String cookieAttributes(HttpServerExchange exchange) {
         boolean isSecure = exchange.tlsSession().isPresent()
                 || exchange.head().header("X-Forwarded-Proto").equals(Optional.of("https"));

@@ -46,7 +46,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Answers requests for the data of pages: identifies the user, renders the page, and audits it. Prometheus has a thread
+ * Serves requests for the data of pages: identifies the user, renders the page, and audits it. Prometheus has a thread
  * and memory of its own, so that it keeps its targets whatever browsers do. Thread-safe.
  */
 final class PageResponder implements AutoCloseable {
@@ -74,7 +74,7 @@ final class PageResponder implements AutoCloseable {
     private final ResponseSender prometheusSender;
     private final long maxPrometheusChars;
 
-    private interface Answer {
+    private interface Reply {
         void send(Caller caller, Viewer viewer) throws InterruptedException;
     }
 
@@ -113,14 +113,14 @@ final class PageResponder implements AutoCloseable {
         return new BodyAggregator(exchange, MAX_BODY_BYTES) {
             @Override
             protected void onBody(byte[] body) {
-                Answer answer = (caller, viewer) -> {
+                Reply reply = (caller, viewer) -> {
                     Map<String, String> parameters =
                             Map.of(PageRenderer.BODY, new String(body, StandardCharsets.UTF_8));
                     JsonBuilder data = pages.render(PageRenderer.POSTED_PAGE, parameters, viewer)
                             .data();
                     pageSender.sendJson(exchange, viewer.user(), data.toString());
                 };
-                serve(exchange, identified, pageQueue, answer, body.length);
+                serve(exchange, identified, pageQueue, reply, body.length);
             }
 
             @Override
@@ -162,7 +162,7 @@ final class PageResponder implements AutoCloseable {
         return json;
     }
 
-    /** A member that is cut off doesn't know that instances have come or gone, so it must not answer. */
+    /** A partitioned member may have an outdated list of instances, so it must respond with an error. */
     void servePrometheus(HttpServerExchange exchange, CompletionStage<Caller> identified) {
         Map<String, String> parameters = parametersOf(exchange);
         // A mistyped filter would make Prometheus scrape everything.
@@ -178,14 +178,14 @@ final class PageResponder implements AutoCloseable {
     }
 
     private void awaitCurrentData() throws InterruptedException {
-        String unsure = "this member cannot confirm that its list of instances is up to date";
+        String unconfirmedText = "this member cannot confirm that its list of instances is up to date";
         if (member.status().leader() == 0) {
-            throw new PageException(503, unsure + ": it has no leader");
+            throw new PageException(503, unconfirmedText + ": it has no leader");
         }
         try {
             member.reads().confirm().get(10, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException unconfirmed) {
-            throw new PageException(503, unsure + ": a quorum did not respond");
+            throw new PageException(503, unconfirmedText + ": a quorum did not respond");
         }
     }
 
@@ -195,8 +195,7 @@ final class PageResponder implements AutoCloseable {
         if (exchange.target().length() > MAX_TARGET_CHARS || query.count() > MAX_PARAMETERS) {
             throw new PageException(
                     414,
-                    "the URL is limited to " + MAX_TARGET_CHARS + " characters and " + MAX_PARAMETERS
-                            + " parameters");
+                    "the URL is limited to " + MAX_TARGET_CHARS + " characters and " + MAX_PARAMETERS + " parameters");
         }
         Map<String, String> parameters = new TreeMap<>();
         query.parameters().forEach((name, values) -> parameters.put(name, String.join(",", values)));
@@ -206,16 +205,16 @@ final class PageResponder implements AutoCloseable {
     }
 
     private void serve(
-            HttpServerExchange exchange, CompletionStage<Caller> identified, RenderQueue queue, Answer answer) {
-        serve(exchange, identified, queue, answer, 0);
+            HttpServerExchange exchange, CompletionStage<Caller> identified, RenderQueue queue, Reply reply) {
+        serve(exchange, identified, queue, reply, 0);
     }
 
-    /** Strangers are refused before they get a place in the queue. */
+    /** Unauthenticated callers are rejected before they are queued. */
     private void serve(
             HttpServerExchange exchange,
             CompletionStage<Caller> identified,
             RenderQueue queue,
-            Answer answer,
+            Reply reply,
             long bodyBytes) {
         long bytes = REQUEST_OVERHEAD_BYTES + 2 * exchange.headBytes() + bodyBytes;
         detach(identified
@@ -223,20 +222,20 @@ final class PageResponder implements AutoCloseable {
                 .thenAccept(caller -> queue.submit(
                         Tenant.of(Viewer.of(member, caller).user(), exchange.remoteAddress()),
                         bytes,
-                        () -> answer(exchange, caller, answer)))
+                        () -> respond(exchange, caller, reply)))
                 .exceptionally(failure -> {
                     reject(exchange, "", CompletionCause.of(failure));
                     return null;
                 }));
     }
 
-    private void answer(HttpServerExchange exchange, Caller caller, Answer answer) {
+    private void respond(HttpServerExchange exchange, Caller caller, Reply reply) {
         String user = "";
         try {
             if (exchange.isConnected()) {
                 Viewer viewer = Viewer.of(member, caller);
                 user = viewer.user();
-                answer.send(caller, viewer);
+                reply.send(caller, viewer);
                 audit(exchange, user, "OK");
             }
         } catch (InterruptedException closing) {
@@ -261,7 +260,8 @@ final class PageResponder implements AutoCloseable {
             EtcdError error = rejected.error();
             if (error.wantsNewToken() || error == EtcdError.USER_EMPTY || error == EtcdError.AUTH_FAILED) {
                 return new PageException(
-                        401, "authentication required; log in, or send a password or auth token (" + error.message() + ")");
+                        401,
+                        "authentication required; log in, or send a password or auth token (" + error.message() + ")");
             }
             return new PageException(error == EtcdError.COMPACTED ? 410 : 503, error.message());
         }
@@ -310,7 +310,7 @@ final class PageResponder implements AutoCloseable {
         private final FairBudget waiting;
         private final ThreadPoolExecutor threads;
 
-        /** The last task of each tenant. Only its first one is in the threads' queue. */
+        /** The last task of each tenant. Only a tenant's first task is in the threads' queue. */
         private final Map<Tenant, CompletableFuture<?>> lastTasks = new ConcurrentHashMap<>();
 
         RenderQueue(String name, int threadCount, FairBudget waiting) {
@@ -328,8 +328,8 @@ final class PageResponder implements AutoCloseable {
         /**
          * Queues a task.
          *
-         * @param bytes the memory that the task holds on to
-         * @throws PageException if too much is waiting
+         * @param bytes the memory that the task retains
+         * @throws PageException if the queue's memory is used up
          */
         void submit(Tenant tenant, long bytes, Runnable task) {
             Account memory = waiting.open(tenant);

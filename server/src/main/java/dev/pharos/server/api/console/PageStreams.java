@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps open pages current with server-sent events. Thread-safe.
  *
- * <p>A stream carries states, not changes: it gets the whole page when that differs from the last one it got. So a slow
+ * <p>A stream carries states, not changes: it gets the whole page whenever the page has changed. So a slow
  * browser or a burst of writes only skips states, and nothing is queued. Browsers of one user on the same page share
  * one rendering, and all renderings together get a twentieth of a processor, of which each tenant has a share.
  */
@@ -68,7 +68,7 @@ final class PageStreams implements AutoCloseable {
     private static final int CPU_SHARE_DIVISOR = 20;
     private static final long MAX_CPU_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** What others have written can make a page expensive. The tenant's other pages then wait for seconds only. */
+    /** Other users' data can make a page expensive. This cap delays the tenant's other pages by seconds at most. */
     private static final long MAX_CPU_DEBT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final MemberContext member;
@@ -215,23 +215,23 @@ final class PageStreams implements AutoCloseable {
             return now - refreshedNanos >= Math.max(interval, Math.max(forStreams, 2 * CPU_SHARE_DIVISOR * costNanos));
         }
 
-        /** Returns the processor time that it took. After a failure, each browser asks again and gets the reason. */
+        /** Returns the processor time that it took. After a failure, each browser reconnects and gets the error. */
         long refresh() throws InterruptedException {
             long startNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
             revision = member.store().revision();
             try {
                 Viewer viewer = null;
-                List<Subscriber> entitled = new ArrayList<>();
+                List<Subscriber> authorized = new ArrayList<>();
                 for (Subscriber subscriber : subscribers) {
                     Optional<Viewer> identified = subscriber.identifyAs(subject.user());
                     if (identified.isPresent()) {
                         viewer = identified.get();
-                        entitled.add(subscriber);
+                        authorized.add(subscriber);
                     }
                 }
                 if (viewer != null) {
                     Update update = render(subject, viewer);
-                    entitled.forEach(subscriber -> subscriber.offer(update));
+                    authorized.forEach(subscriber -> subscriber.offer(update));
                 }
             } catch (PageException | RequestRejectedException | BackendClosedException explainedToTheNextRequest) {
                 end();
@@ -258,7 +258,7 @@ final class PageStreams implements AutoCloseable {
         private boolean isOver;
         private boolean isWriting;
 
-        /** Stands for the last page, which isn't kept because it may be large. */
+        /** The hash of the last page, which is not kept because it may be large. */
         private long lastPageHash;
 
         private @Nullable Future<?> nextPing;
@@ -290,8 +290,7 @@ final class PageStreams implements AutoCloseable {
                     .evictableBy(this::end);
             if (isOver || !account.tryCharge(Math.max(MIN_STREAM_BYTES, exchange.headBytes()))) {
                 exchange.respond(ResponseSender.error(new PageException(
-                        503,
-                        account.tenant() + " has too many open pages; close some pages, or use another member")));
+                        503, account.tenant() + " has too many open pages; close some pages, or use another member")));
                 return;
             }
             openStreams.add(account.tenant());
@@ -327,13 +326,13 @@ final class PageStreams implements AutoCloseable {
             exchange.executor().execute(() -> write(update));
         }
 
-        /** Skips the update if the previous one is still unread. Without memory, the browser has to ask again. */
+        /** Skips the update if the previous one is still unread. Without memory, the browser has to reconnect. */
         private void write(Update update) {
             boolean isSamePage = update.pageHash() == lastPageHash;
             write(isSamePage ? update.status() : update.status().concat(update.page()), update.pageHash());
         }
 
-        /** Pings let a browser tell a member that hangs from a page that is refreshed rarely. */
+        /** Pings let a browser distinguish a hung member from a page that is refreshed rarely. */
         private void restartPingTimer() {
             if (nextPing != null) {
                 nextPing.cancel(false);
@@ -353,7 +352,7 @@ final class PageStreams implements AutoCloseable {
                 return;
             }
             if (!exchange.hasBegun()) {
-                // nginx would otherwise collect the events.
+                // nginx would otherwise buffer the events.
                 exchange.startResponse(200, Map.of("Content-Type", CONTENT_TYPE, "X-Accel-Buffering", "no"));
             }
             isWriting = true;

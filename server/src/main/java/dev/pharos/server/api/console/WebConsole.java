@@ -64,7 +64,7 @@ public final class WebConsole implements AutoCloseable {
      * Starts to serve. The monitor of the cluster must have been started.
      *
      * @param services the member's gRPC services, for logins
-     * @param gateway for changes; without it, the console only shows
+     * @param gateway for changes; without it, the console is read-only
      * @return the handler for the paths under {@code /ui} and {@code /sd}
      */
     public RequestHandler start(Channel services, Optional<JsonGateway> gateway) {
@@ -77,7 +77,7 @@ public final class WebConsole implements AutoCloseable {
         return new ConsoleService().bindService();
     }
 
-    /** Ends the streams of all browsers, and refuses new ones. */
+    /** Closes the streams of all browsers, and rejects new streams. */
     public void endStreams() {
         streams.endAll();
     }

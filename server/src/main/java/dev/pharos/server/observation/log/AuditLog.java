@@ -66,10 +66,10 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /**
-     * Queues the record of a call that takes no rights to make, unless its user has made many: it could rotate the
-     * history away with them. The user's next such record says how many were skipped.
+     * Queues the record of a call that requires no permission. The rate is limited per user, because a flood of such
+     * calls could rotate older records out of the log. The user's next such record says how many were skipped.
      *
-     * @param user empty for all callers without one
+     * @param user empty for all anonymous callers
      */
     public synchronized void writeLimited(String user, Map<String, Object> record) {
         boolean hasRoom = allowances.size() < MAX_LIMITED_USERS || allowances.containsKey(user);

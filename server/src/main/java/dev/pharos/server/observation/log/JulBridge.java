@@ -14,7 +14,7 @@ import java.util.logging.SimpleFormatter;
  * standard error. A process has one such destination.
  */
 public final class JulBridge {
-    // The JDK drops loggers, and their levels, that nobody references.
+    // The JDK drops loggers, and their levels, that are not referenced.
     private static final Logger ROOT = Logger.getLogger("");
     private static final Logger PHAROS = Logger.getLogger("dev.pharos");
     private static final Logger NETTY_ACCEPT = Logger.getLogger("io.netty.bootstrap.ServerBootstrap");

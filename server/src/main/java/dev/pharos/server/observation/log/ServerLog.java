@@ -81,7 +81,8 @@ public final class ServerLog implements AutoCloseable {
         }
         ServerLog log = new ServerLog(options.level(), options.format(), sinks, clock);
         if (options.outputs().contains("systemd/journal")) {
-            log.warn("the log output systemd/journal is not supported; using stderr").write();
+            log.warn("the log output systemd/journal is not supported; using stderr")
+                    .write();
         }
         return log;
     }
@@ -130,7 +131,7 @@ public final class ServerLog implements AutoCloseable {
         return entry(LogLevel.ERROR, message);
     }
 
-    /** An entry for a fatal error. The caller must exit the program. */
+    /** An entry for a fatal error. The caller must exit the process. */
     public LogEntry fatal(String message) {
         return entry(LogLevel.FATAL, message);
     }

@@ -3,7 +3,7 @@ package dev.pharos.server.observation.metrics;
 /** Metrics of incoming connections and their limits. etcd has no metrics for this, so the names are our own. */
 public final class ConnectionMetrics extends MetricRegistry {
     private final LabelledMetric<Gauge> open =
-            gauges("pharos_connections", "Open connections, by origin (clients or members).", "from");
+            gauges("pharos_connections", "Open connections, by the kind of remote endpoint.", "from");
     private final LabelledMetric<Gauge> limits =
             gauges("pharos_connections_limit", "Limit of open connections.", "from");
     private final LabelledMetric<Counter> rejected =

@@ -19,9 +19,10 @@ public final class DiskMetrics extends MetricRegistry {
             Buckets.exponential(0.01, 2, 17));
     public final Gauge lastBackup =
             gauge("pharos_backup_last_timestamp_seconds", "Unix time of the last backup from this member, or 0.");
-    public final Gauge freeBytes = gauge(
-            "pharos_disk_free_bytes", "Free space on the data disk or the WAL disk, whichever has less.");
-    public final Gauge sizeBytes = gauge("pharos_disk_size_bytes", "Size of the data disk or the WAL disk, whichever has less free space.");
+    public final Gauge freeBytes =
+            gauge("pharos_disk_free_bytes", "Free space on the data disk or the WAL disk, whichever has less.");
+    public final Gauge sizeBytes =
+            gauge("pharos_disk_size_bytes", "Size of the data disk or the WAL disk, whichever has less free space.");
     public final Gauge restorableUntil = gauge(
             "pharos_backup_restorable_timestamp_seconds",
             "Latest Unix time that the continuous backup can restore, as reported to this member, or 0.");

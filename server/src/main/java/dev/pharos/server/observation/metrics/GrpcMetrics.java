@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * gRPC server metrics: calls, messages and bytes. As a factory of stream tracers it also sees the calls that an
- * interceptor refuses, and costs one small object per call. For methods that aren't registered with {@link #track},
+ * interceptor rejects, and costs one small object per call. For methods that aren't registered with {@link #track},
  * only bytes are counted.
  */
 public final class GrpcMetrics extends ServerStreamTracer.Factory {
@@ -227,7 +227,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
     /** Traces one unary call, which has one message in each direction. */
     private final class UnaryTracer extends CallTracer {
         private long requestBytes;
-        private long answerBytes;
+        private long responseBytes;
         private @Nullable Attributes attributes;
 
         UnaryTracer(Method method) {
@@ -248,7 +248,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
         @Override
         public void outboundUncompressedSize(long bytes) {
             super.outboundUncompressedSize(bytes);
-            answerBytes += bytes;
+            responseBytes += bytes;
         }
 
         @Override
@@ -258,7 +258,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
             }
             SlowCalls slow = slowCalls;
             if (nanos > slow.nanos() && !method.isWait) {
-                slow.listener().accept(new SlowCall(method.fullName, nanos, requestBytes, answerBytes, remote()));
+                slow.listener().accept(new SlowCall(method.fullName, nanos, requestBytes, responseBytes, remote()));
             }
         }
 

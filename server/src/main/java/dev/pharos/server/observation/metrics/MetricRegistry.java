@@ -47,7 +47,7 @@ class MetricRegistry {
         return labelled(name, help, Type.COUNTER, new LabelledMetric<>(Counter::new, labels));
     }
 
-    /** Registers counters that something else keeps. Give each child its source. */
+    /** Registers counters that another component maintains. Give each child its source. */
     LabelledMetric<Gauge> sourcedCounters(String name, String help, String... labels) {
         return labelled(name, help, Type.COUNTER, new LabelledMetric<>(Gauge::new, labels));
     }

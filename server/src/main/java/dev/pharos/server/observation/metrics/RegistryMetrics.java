@@ -19,8 +19,6 @@ public final class RegistryMetrics extends MetricRegistry {
     public final LabelledMetric<Gauge> links =
             gauges("pharos_link_current", "1 if the copy from another site is up to date.", "site", "prefix");
     public final Gauge locks = gauge("pharos_locks", "Locks and elections that have a holder.");
-    public final Gauge waiters =
-            gauge("pharos_lock_waiters", "Waiters of all locks and elections.");
-    public final Gauge longestQueue =
-            gauge("pharos_lock_longest_queue", "Most waiters of any one lock or election.");
+    public final Gauge waiters = gauge("pharos_lock_waiters", "Waiters of all locks and elections.");
+    public final Gauge longestQueue = gauge("pharos_lock_longest_queue", "Most waiters of any one lock or election.");
 }

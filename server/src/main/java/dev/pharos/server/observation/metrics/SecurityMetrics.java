@@ -14,7 +14,8 @@ public final class SecurityMetrics extends MetricRegistry {
     public final LabelledMetric<Counter> lostAuditRecords =
             counters("pharos_audit_records_lost_total", "Audit records that were not written.", "file");
     public final Counter shareRejections = counter(
-            "pharos_share_rejections_total", "Calls, watches and responses rejected because their tenant exceeded its memory share.");
+            "pharos_share_rejections_total",
+            "Calls, watches and responses rejected because their tenant exceeded its memory share.");
     public final Counter rejections =
             counter("pharos_rejections_total", "Calls and watches rejected because of a quota or lack of space.");
     public final LabelledMetric<Gauge> topTenants = gauges(

@@ -95,7 +95,7 @@ public final class ServerMetrics {
         return registries;
     }
 
-    /** Sets what updates the metrics that are only counted for a scrape. It may block. */
+    /** Sets the task that updates the metrics that are computed for each scrape. It may block. */
     public void beforeScrape(Runnable update) {
         beforeScrape = update;
     }

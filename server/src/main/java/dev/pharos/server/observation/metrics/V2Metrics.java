@@ -1,6 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
-/** The metrics of the v2 store. The store counts by itself, so each of them reads its value from a source. */
+/** The metrics of the v2 store. The store has its own counters, so each metric reads its value from a source. */
 public final class V2Metrics extends MetricRegistry {
 
     private static final String PREFIX = "etcd_debugging_store_";

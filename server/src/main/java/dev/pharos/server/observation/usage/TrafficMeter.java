@@ -17,7 +17,7 @@ public final class TrafficMeter {
     private static final int MAX_NAMES = 512;
     private static final int NAMES_OF_PAST_PERIODS = 64;
 
-    /** A time that ends now. */
+    /** A time span that ends now. */
     public enum Window {
         MINUTE(Duration.ofMinutes(1)),
         HOUR(Duration.ofHours(1));
@@ -33,7 +33,7 @@ public final class TrafficMeter {
         }
     }
 
-    /** Threads that count have different ones, so that they don't wait for each other. */
+    /** Threads use different stripes to avoid contention. */
     private final Stripe[] stripes = Stream.generate(Stripe::new)
             .limit(Math.min(16, 2 * Runtime.getRuntime().availableProcessors()))
             .toArray(Stripe[]::new);
@@ -46,7 +46,7 @@ public final class TrafficMeter {
 
     private final Runnable onRejection;
 
-    /** @param onRejection counts a refused call for the metrics */
+    /** @param onRejection counts a rejected call for the metrics */
     public TrafficMeter(long nowNanos, Runnable onRejection) {
         this.onRejection = onRejection;
         this.minute = new Periods(Window.MINUTE, nowNanos);

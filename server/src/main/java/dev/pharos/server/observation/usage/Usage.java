@@ -50,7 +50,7 @@ public final class Usage {
         return sums.clone();
     }
 
-    /** The weight of a row is the sum of its shares of all measures, so that a leader in any of them is heavy. */
+    /** The weight of a row is the sum of its shares of all measures, so the top row of any measure is heavy. */
     public static ToDoubleFunction<Usage> weightAmong(Collection<Usage> rows) {
         double[] totals = new double[MEASURES];
         for (Usage row : rows) {

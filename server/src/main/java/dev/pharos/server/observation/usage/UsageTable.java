@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Sums by user, address and prefix. When a dimension has too many names, the lighter half is forgotten, so the sums of
- * heavy ones are exact or a little too low, and light ones may be missing. Not thread-safe.
+ * Sums by user, address and prefix. When a dimension has too many names, the half with the least usage is evicted.
+ * Large sums are therefore exact or slightly too low, and small sums may be missing. Not thread-safe.
  *
  * <p>The names of prefixes have one character for each byte.
  */
@@ -43,13 +43,13 @@ public final class UsageTable {
         }
     }
 
-    /** What a name stands for. Folders are apart from their many parts, which would displace them. */
+    /** The kind of a name. Top-level prefixes are kept apart from their many sub-prefixes, which would evict them. */
     public enum Dimension {
         USER,
         ADDRESS,
-        /** A key up to its first slash, not counting a leading one; empty if it has none. */
+        /** A top-level prefix: a key up to its first slash, not counting a leading one; empty if it has none. */
         FOLDER,
-        /** The next part of a key: a folder, or the rest. */
+        /** A key up to the slash after its top-level prefix, or the whole key if there is no such slash. */
         PART
     }
 
@@ -73,7 +73,7 @@ public final class UsageTable {
         Usage row = rows.get(shortName);
         if (row == null) {
             if (rows.size() >= maxNames) {
-                // Making room costs more than all other counting. A name that is used often comes again.
+                // Eviction costs more than all other counting, and a frequently used name will recur.
                 if (isOneSmallCall(amounts) && ++ignoredCalls % (4 * maxNames) != 0) {
                     return;
                 }
@@ -100,13 +100,13 @@ public final class UsageTable {
         }
     }
 
-    /** Adds to the folder of a key, and to its next part. */
+    /** Adds to the top-level prefix of a key, and to its sub-prefix. */
     public void addToKey(ByteString key, Usage amounts) {
         String start = (key.size() > MAX_NAME_LENGTH ? key.substring(0, MAX_NAME_LENGTH) : key).toString(ISO_8859_1);
-        int folderEnd = start.indexOf('/', 1) + 1;
-        add(Dimension.FOLDER, start.substring(0, folderEnd), amounts);
-        if (folderEnd < start.length()) {
-            int partEnd = folderEnd == 0 ? 0 : start.indexOf('/', folderEnd) + 1;
+        int prefixEnd = start.indexOf('/', 1) + 1;
+        add(Dimension.FOLDER, start.substring(0, prefixEnd), amounts);
+        if (prefixEnd < start.length()) {
+            int partEnd = prefixEnd == 0 ? 0 : start.indexOf('/', prefixEnd) + 1;
             add(Dimension.PART, partEnd == 0 ? start : start.substring(0, partEnd), amounts);
         }
     }
@@ -123,7 +123,7 @@ public final class UsageTable {
         return copy;
     }
 
-    /** Clients with ever new keys make this run often, so it sorts only numbers. */
+    /** Clients that keep using new keys make this run often, so it sorts only numbers. */
     private static void keepHeaviest(Map<String, Usage> rows, int count) {
         int surplus = rows.size() - count;
         if (surplus <= 0) {

@@ -1,4 +1,4 @@
-/** Counts what users, addresses and prefixes ask of this member, in bounded memory. Start at {@link TrafficMeter}. */
+/** Counts this member's traffic by user, address and prefix, in bounded memory. Start at {@link TrafficMeter}. */
 @NullMarked
 package dev.pharos.server.observation.usage;
 

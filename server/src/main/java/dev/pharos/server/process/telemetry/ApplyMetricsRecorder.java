@@ -82,7 +82,7 @@ public final class ApplyMetricsRecorder implements ApplyListener {
         Alarm alarm = new Alarm(request.getMemberID(), request.getAlarm().name());
         if (request.getAction() == AlarmAction.ACTIVATE) {
             metrics.serverInfo().alarmRaised(alarm);
-            // Each of many writes may have proposed it.
+            // Many writes may have proposed the same alarm.
             if (!alarm.equals(lastRaised)) {
                 lastRaised = alarm;
                 String effect = request.getAlarm() == AlarmType.NOSPACE

@@ -103,7 +103,7 @@ public final class MetricsBindings {
                 metrics.raft().readIndexesFailed::increment, metrics.raft().slowReadIndexes::increment);
     }
 
-    /** Opens the audit log if there is to be one, with a metric for its lost records. */
+    /** Opens the audit log if it is configured, with a metric for its lost records. */
     public static Optional<AuditLog> openAuditLog(ServerOptions options, ServerMetrics metrics, ServerLog log) {
         return options.security().audit().map(audit -> openAuditLog(audit, metrics, log));
     }
@@ -117,7 +117,9 @@ public final class MetricsBindings {
                     log);
         } catch (IOException failure) {
             throw new SecuritySetupException(
-                    "--audit-log", "cannot open the file; check that its directory exists and is writable: " + failure, failure);
+                    "--audit-log",
+                    "cannot open the file; check that its directory exists and is writable: " + failure,
+                    failure);
         }
     }
 

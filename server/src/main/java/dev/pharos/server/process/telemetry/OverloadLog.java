@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 public final class OverloadLog {
     private OverloadLog() {}
 
-    /** Counts what tenants have no memory for, and logs it now and then. */
+    /** Counts the rejections of tenants that exceed their memory share, and logs them at a limited rate. */
     public static Consumer<Tenant> overdrafts(ServerLog log, Counter rejections) {
         LogThrottle throttle = new LogThrottle();
         return tenant -> {
@@ -33,7 +33,7 @@ public final class OverloadLog {
     }
 
     /**
-     * Logs now and then that connections were closed because their incomplete messages took too much memory.
+     * Logs at a limited rate that connections were closed because their incomplete messages took too much memory.
      *
      * @param source the kind of connections: clients or members
      */

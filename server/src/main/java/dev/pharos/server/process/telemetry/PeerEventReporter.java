@@ -94,8 +94,8 @@ public final class PeerEventReporter implements PeerListener {
             String message = reason.contains("Received fatal alert")
                     ? "a peer rejected the TLS handshake; see the peer's log, and check this member's --peer-cert-file"
                             + " against the peer's --peer-trusted-ca-file and --peer-cert-allowed flags"
-                    : "the TLS handshake with a peer failed; check that it serves https at this URL, with a certificate for"
-                            + " that host from a CA in this member's --peer-trusted-ca-file";
+                    : "the TLS handshake with a peer failed; check that it serves https at this URL, with a"
+                            + " certificate for that host from a CA in this member's --peer-trusted-ca-file";
             log.warn(message)
                     .with("remote-peer-id", Long.toHexString(member))
                     .with("remote-peer-url", url.toString())

@@ -28,10 +28,10 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** Counts services, links, locks and tenants at each scrape, and expiries when they are applied. Thread-safe. */
 public final class RegistryMetricsRecorder implements ChangeBatchListener {
-    /** Scrapes need no login. After a count, those of this many times its duration get the same numbers. */
-    private static final int REST_FACTOR = 10;
+    /** Scrapes are unauthenticated, so the result of a count is reused for this many times its duration. */
+    private static final int PAUSE_FACTOR = 10;
 
-    private static final int NAMED_TENANTS = 3;
+    private static final int TOP_TENANTS = 3;
 
     private final ServerMetrics all;
     private final RegistryMetrics metrics;
@@ -45,7 +45,7 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
 
     private long nextCountNanos = System.nanoTime();
 
-    /** The expiries in the log that a start replays were counted before. */
+    /** False while the log is replayed at startup, because those expiries were already counted. */
     private volatile boolean isStarted;
 
     public RegistryMetricsRecorder(ServerMetrics metrics, DeletionLog deletions, List<DiscoveryKeys> layouts) {
@@ -59,7 +59,7 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
     public void start(MemberContext member, TrafficMeter traffic) {
         isStarted = true;
         all.beforeScrape(() -> {
-            // A scrape that waited would keep a thread from long reads.
+            // A scrape that waited would block a thread that long reads need.
             if (counting.tryLock()) {
                 try {
                     count(member, traffic);
@@ -105,7 +105,7 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
         }));
         metrics.reachable.replaceAll(reachable -> censuses.forEach(census -> census.reachable()
                 .forEach((name, count) -> reachable.with(census.folder(), name).add(count))));
-        nameTenants(
+        recordTopTenants(
                 traffic.sum(Window.MINUTE),
                 traffic.sum(Window.HOUR),
                 member.applied().leases());
@@ -113,10 +113,10 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
                 .forEach(link ->
                         links.with(link.site(), link.prefix()).set(link.state() == SiteLink.State.CURRENT ? 1 : 0)));
         countLocks(member.applied().leases());
-        nextCountNanos = startNanos + REST_FACTOR * (System.nanoTime() - startNanos);
+        nextCountNanos = startNanos + PAUSE_FACTOR * (System.nanoTime() - startNanos);
     }
 
-    private void nameTenants(UsageTable minute, UsageTable hour, LeaseStore leases) {
+    private void recordTopTenants(UsageTable minute, UsageTable hour, LeaseStore leases) {
         Map<String, Long> unusedLeases = new HashMap<>();
         leases.countsByOwner().stream()
                 .filter(count -> !count.owner().equals(Tenant.SERVER))
@@ -137,7 +137,7 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
                 .replaceAll(top -> measures.forEach((measure, amounts) -> amounts.entrySet().stream()
                         .filter(tenant -> tenant.getValue() > 0)
                         .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-                        .limit(NAMED_TENANTS)
+                        .limit(TOP_TENANTS)
                         .forEach(tenant -> top.with(measure, tenant.getKey()).set(tenant.getValue()))));
     }
 

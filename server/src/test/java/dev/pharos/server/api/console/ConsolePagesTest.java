@@ -168,7 +168,8 @@ class ConsolePagesTest {
     void bad_requests_are_explained() {
         assertThat(client.get("/ui/api/nothing").body()).contains("valid pages are access, bundle");
         assertThat(client.get("/ui/api/keys?revision=x").body()).contains("revision must be an integer");
-        assertThat(client.get("/ui/api/keys?revision=99999999").body()).contains("does not exist; this member is at revision");
+        assertThat(client.get("/ui/api/keys?revision=99999999").body())
+                .contains("does not exist; this member is at revision");
         assertThat(client.get("/ui/api/keys?time=noon").body()).contains("use the format 2026-12-25T12:03:00Z");
         assertThat(client.get("/ui/api/keys?time=2001-01-01T00:00:00Z").statusCode())
                 .isEqualTo(410);

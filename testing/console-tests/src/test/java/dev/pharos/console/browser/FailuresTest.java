@@ -115,7 +115,8 @@ class FailuresTest {
                 LocalCluster cluster = LocalCluster.start(folder.resolve("data"), flags);
                 Shop shop = new Shop(cluster.endpoint())) {
             browser.open(cluster.clientUrl(), "overview");
-            browser.awaitMatch("A certificate of \\S+ expires in \\d+ days \\(server for peers\\) Replace the certificate file");
+            browser.awaitMatch(
+                    "A certificate of \\S+ expires in \\d+ days \\(server for peers\\) Replace the certificate file");
             assertThatThrownBy(() -> IntStream.range(0, 100)
                             .forEach(i -> shop.client.kv().put("big", "x".repeat(50_000))))
                     .hasMessageContaining("space exceeded");

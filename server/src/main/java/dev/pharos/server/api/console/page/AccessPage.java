@@ -61,7 +61,7 @@ final class AccessPage {
                 .with("check", check());
     }
 
-    /** An earlier user with the viewer's name, but another password, may have been somebody else. */
+    /** An earlier user with the viewer's name, but another password, may have been a different person. */
     private Optional<User> findUser(String name) {
         AuthState now = request.member().auth();
         return auth.findUser(name)

@@ -39,8 +39,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * A folder of shared configuration: its files, versions and the reports of its readers. A change is planned here, and
- * the browser writes it with its user's rights.
+ * A prefix of shared configuration: its files, versions and the reports of its readers. A change is planned here, and
+ * the browser writes it with its user's permissions.
  */
 final class ConfigPage {
     private static final int MAX_READ_BYTES = 8 << 20;
@@ -50,12 +50,12 @@ final class ConfigPage {
     private static final int SHOWN_KEYS = 5;
 
     private final PageRequest request;
-    private final ConfigKeys folder;
+    private final ConfigKeys layout;
     private long readBytes;
 
     private ConfigPage(PageRequest request, String prefix) {
         this.request = request;
-        this.folder = prefix.isEmpty() ? ConfigKeys.DEFAULT : new ConfigKeys(prefix);
+        this.layout = prefix.isEmpty() ? ConfigKeys.DEFAULT : new ConfigKeys(prefix);
     }
 
     static JsonBuilder render(PageRequest request) {
@@ -64,20 +64,20 @@ final class ConfigPage {
             return page.describe(page.read());
         } catch (IllegalStateException unavailable) {
             return new JsonBuilder()
-                    .with("folder", page.folder.prefix())
+                    .with("folder", page.layout.prefix())
                     .with("problem", String.valueOf(unavailable.getMessage()));
         }
     }
 
-    /** A version is made of all files, so one who sees a part of them would record a wrong one. */
+    /** A version consists of all files, so a user who sees only some files would record a wrong version. */
     private ConfigState read() {
-        if (!Stream.of(folder.prefix(), folder.versions(), folder.contents())
+        if (!Stream.of(layout.prefix(), layout.versions(), layout.contents())
                 .allMatch(prefix -> request.viewer().may(Access.READ, range(prefix)))) {
-            throw new IllegalStateException("this page requires read permission on " + folder.prefix() + ", "
-                    + folder.versions() + " and " + folder.contents());
+            throw new IllegalStateException("this page requires read permission on " + layout.prefix() + ", "
+                    + layout.versions() + " and " + layout.contents());
         }
         Set<String> contents = new HashSet<>();
-        Optional<Bytes> stop = request.keys().walk(range(folder.contents()), entry -> {
+        Optional<Bytes> stop = request.keys().walk(range(layout.contents()), entry -> {
             if (request.keys().exists(entry)) {
                 contents.add(entry.key().toUtf8());
                 hold(entry.key(), 0, 0);
@@ -88,10 +88,10 @@ final class ConfigPage {
             throw tooLarge();
         }
         return new ConfigState(
-                folder,
+                layout,
                 request.keys().revision(),
-                scan(folder.prefix(), Bytes::length),
-                scan(folder.versions(), JsonSize::heapBytes),
+                scan(layout.prefix(), Bytes::length),
+                scan(layout.versions(), JsonSize::heapBytes),
                 contents);
     }
 
@@ -103,7 +103,7 @@ final class ConfigPage {
         return KeyRange.prefix(Bytes.fromUtf8(prefix));
     }
 
-    /** @param decodedBytes returns what a value will take once the page has decoded it */
+    /** @param decodedBytes returns the heap size of a value once the page has decoded it */
     private SortedMap<String, ConfigEntry> scan(String prefix, ToLongFunction<Bytes> decodedBytes) {
         SortedMap<String, ConfigEntry> entries = new TreeMap<>();
         request.keys().scan(range(prefix), pair -> {
@@ -136,8 +136,8 @@ final class ConfigPage {
     private JsonBuilder describe(ConfigState state) {
         Bytes content = state.files().get(request.key("key").toUtf8());
         JsonBuilder page = new JsonBuilder()
-                .with("folder", folder.prefix())
-                .with("isWritable", request.viewer().may(Access.WRITE, range(folder.prefix())))
+                .with("folder", layout.prefix())
+                .with("isWritable", request.viewer().may(Access.WRITE, range(layout.prefix())))
                 .with(
                         "files",
                         state.files().keySet().stream()
@@ -166,9 +166,9 @@ final class ConfigPage {
 
     private List<JsonBuilder> describeReports(ConfigState state) {
         List<JsonBuilder> instances = new ArrayList<>();
-        SortedMap<String, ConfigEntry> reports = scan(folder.reports(), JsonSize::heapBytes);
+        SortedMap<String, ConfigEntry> reports = scan(layout.reports(), JsonSize::heapBytes);
         for (Map.Entry<String, ConfigEntry> each : Iterables.limit(reports.entrySet(), MAX_ROWS)) {
-            Bytes id = Bytes.fromUtf8(each.getKey().substring(folder.reports().length()));
+            Bytes id = Bytes.fromUtf8(each.getKey().substring(layout.reports().length()));
             ConfigReport.parse(each.getValue().value())
                     .ifPresent(report -> instances.add(new JsonBuilder()
                             .with("id", PageRequest.shorten(id))
@@ -198,7 +198,7 @@ final class ConfigPage {
                 .with("count", keys.size());
     }
 
-    /** Leaves out the texts once the answer is full. */
+    /** Omits the contents once the response is full. */
     private List<JsonBuilder> changes(Map<String, Bytes> before, Map<String, Bytes> after) {
         return ConfigVersion.differences(before, after).stream()
                 .limit(MAX_ROWS)
@@ -246,9 +246,9 @@ final class ConfigPage {
                 .map(version -> state.rolledBackTo(version, filesOf(state, version)))
                 .orElseGet(() -> {
                     String key = text(body, "key")
-                            .filter(name -> name.startsWith(folder.prefix()))
+                            .filter(name -> name.startsWith(layout.prefix()))
                             .orElseThrow(
-                                    () -> new IllegalArgumentException("the key must begin with " + folder.prefix()));
+                                    () -> new IllegalArgumentException("the key must begin with " + layout.prefix()));
                     SortedMap<String, Bytes> files = new TreeMap<>(state.files());
                     files.remove(key);
                     text(body, "content").map(Bytes::fromUtf8).ifPresent(content -> {

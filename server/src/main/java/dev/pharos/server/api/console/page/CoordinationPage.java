@@ -54,7 +54,7 @@ final class CoordinationPage {
     private final Set<String> queues = new TreeSet<>();
     private final Set<String> topics = new TreeSet<>();
 
-    /** By the name of the folder that they are in. */
+    /** By the prefix of their keys, without the last slash. */
     private final NavigableMap<String, List<Contender>> contenders = new TreeMap<>();
 
     private final List<Map.Entry<Long, JsonBuilder>> holders = new ArrayList<>();
@@ -141,36 +141,36 @@ final class CoordinationPage {
     }
 
     private void addContender(IndexCursor entry, int nameStart, long lease) {
-        String folder = new String(buffer, 0, nameStart - 1, UTF_8);
+        String prefix = new String(buffer, 0, nameStart - 1, UTF_8);
         String name = new String(buffer, nameStart, entry.keyLength() - nameStart, UTF_8);
         // The parts of a larger recipe only make sense together.
-        if (!(folder.contains(filter) || RECIPE_PART.matcher(folder).matches())
+        if (!(prefix.contains(filter) || RECIPE_PART.matcher(prefix).matches())
                 || !CONTENDER.matcher(name).matches()) {
             return;
         }
         keys.get(entry.key()).filter(pair -> pair.lease() == lease).ifPresent(pair -> {
             contenderKeys++;
             contenders
-                    .computeIfAbsent(folder, first -> new ArrayList<>())
+                    .computeIfAbsent(prefix, first -> new ArrayList<>())
                     .add(new Contender(
                             entry.key(), name, lease, pair.createRevision(), PageRequest.shorten(pair.value())));
         });
     }
 
-    /** An empty queue has no keys but those of its idle workers. */
+    /** An empty queue has only the keys of its idle workers. */
     private void addIdleQueues() {
-        contenders.forEach((folder, workers) -> {
-            if (folder.endsWith("/w")
+        contenders.forEach((prefix, workers) -> {
+            if (prefix.endsWith("/w")
                     && workers.stream()
                             .allMatch(worker ->
                                     worker.value().isEmpty() && worker.name().contains("."))) {
-                queues.add(parentOf(folder));
+                queues.add(parentOf(prefix));
             }
         });
     }
 
-    private static String parentOf(String folder) {
-        return folder.substring(0, folder.lastIndexOf('/'));
+    private static String parentOf(String prefix) {
+        return prefix.substring(0, prefix.lastIndexOf('/'));
     }
 
     private List<JsonBuilder> describeAll(Set<String> names, Function<String, JsonBuilder> describe) {
@@ -191,8 +191,8 @@ final class CoordinationPage {
         return keys.count(KeyRange.prefix(Bytes.fromUtf8(prefix)));
     }
 
-    private List<Contender> contendersIn(String folder) {
-        return contenders.getOrDefault(folder, List.of());
+    private List<Contender> contendersIn(String prefix) {
+        return contenders.getOrDefault(prefix, List.of());
     }
 
     private JsonBuilder describeQueue(String name) {
@@ -214,11 +214,11 @@ final class CoordinationPage {
     /** Leaves out the locks of which only some keys were read, because their waiters could look like holders. */
     private Set<String> lockNames(Optional<Bytes> stop) {
         Set<String> names = new TreeSet<>();
-        for (String folder : contenders.keySet()) {
-            Matcher subscribers = TOPIC_SUBSCRIBERS.matcher(folder);
-            boolean isWorkers = folder.endsWith("/w") && queues.contains(parentOf(folder));
+        for (String prefix : contenders.keySet()) {
+            Matcher subscribers = TOPIC_SUBSCRIBERS.matcher(prefix);
+            boolean isWorkers = prefix.endsWith("/w") && queues.contains(parentOf(prefix));
             if (!isWorkers && !(subscribers.matches() && topics.contains(subscribers.group(1)))) {
-                names.add(isPartOfLargerRecipe(folder) ? parentOf(folder) : folder);
+                names.add(isPartOfLargerRecipe(prefix) ? parentOf(prefix) : prefix);
             }
         }
         names.removeIf(name -> {
@@ -230,16 +230,16 @@ final class CoordinationPage {
         return names;
     }
 
-    /** Only the recipes' own values tell a read lock from a plain lock whose name ends in {@code /read}. */
-    private boolean isPartOfLargerRecipe(String folder) {
-        String last = folder.substring(folder.lastIndexOf('/') + 1);
-        if (!folder.contains("/") || !contendersIn(folder).get(0).name().contains(".")) {
+    /** Only the recipes' own values distinguish a read lock from a plain lock whose name ends in {@code /read}. */
+    private boolean isPartOfLargerRecipe(String prefix) {
+        String last = prefix.substring(prefix.lastIndexOf('/') + 1);
+        if (!prefix.contains("/") || !contendersIn(prefix).get(0).name().contains(".")) {
             return false;
         }
         return switch (last) {
             case "read", "waiters" -> true;
-            case "write" -> contenders.containsKey(parentOf(folder) + "/read");
-            case "claims", "queue" -> contendersIn(folder).get(0).value().matches("\\d+ pid .*");
+            case "write" -> contenders.containsKey(parentOf(prefix) + "/read");
+            case "claims", "queue" -> contendersIn(prefix).get(0).value().matches("\\d+ pid .*");
             default -> false;
         };
     }
@@ -276,14 +276,14 @@ final class CoordinationPage {
                         keys.get(Bytes.fromUtf8(name + "/limit")).map(limit -> request.excerpt(limit.value())));
     }
 
-    private List<Contender> inOrder(String folder) {
-        return contendersIn(folder).stream()
+    private List<Contender> inOrder(String prefix) {
+        return contendersIn(prefix).stream()
                 .sorted(Comparator.comparingLong(Contender::createRevision))
                 .toList();
     }
 
-    private Set<String> namesIn(String folder) {
-        return contendersIn(folder).stream().map(Contender::name).collect(Collectors.toSet());
+    private Set<String> namesIn(String prefix) {
+        return contendersIn(prefix).stream().map(Contender::name).collect(Collectors.toSet());
     }
 
     private JsonBuilder describe(String kind, List<Contender> queue, IntPredicate isHolder, Set<String> writers) {

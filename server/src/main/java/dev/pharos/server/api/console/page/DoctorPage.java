@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The pages of {@code pharos doctor}. It has the problems of the overview, as finished texts. For the role root, it
- * also compares the members' data, and names the clients that cause a problem.
+ * The pages of {@code pharos doctor}. They have the overview's problems, with the details filled in. For the role root,
+ * they also compare the members' data, and name the clients that cause a problem.
  */
 final class DoctorPage {
     private static final Duration COMPARISON_WAIT = Duration.ofSeconds(1);
@@ -58,14 +58,14 @@ final class DoctorPage {
                     ? request.sources().data().get(COMPARISON_WAIT)
                     : Optional.of(new DataComparison.Result(List.of(), List.of("the members' data"), 0));
             data.ifPresent(result -> problems.addAll(0, result.problems()));
-            skipped.addAll(
-                    data.map(DataComparison.Result::skipped).orElse(List.of("the members' data: comparison still running")));
+            skipped.addAll(data.map(DataComparison.Result::skipped)
+                    .orElse(List.of("the members' data: comparison still running")));
             json.with("isComparing", data.isEmpty());
         }
         CauseAnalysis analysis = new CauseAnalysis(
                 request.sources().usage(),
                 cluster,
-                RegistryReader.folderOf(request),
+                RegistryReader.prefixOf(request),
                 !request.viewer().user().isEmpty());
         Function<ClusterProblem, JsonBuilder> describe =
                 problem -> describe(problem, request.viewer().isRoot() ? analysis.advise(problem) : Optional.empty());
@@ -74,7 +74,7 @@ final class DoctorPage {
                 .with("memory", describeMemory(request, cluster));
     }
 
-    /** Returns the memory plan of the member that answers, with its current use. */
+    /** Returns the memory plan of this member, with its current use. */
     private static List<JsonBuilder> describeMemory(PageRequest request, ClusterSnapshot cluster) {
         String member = cluster.nameOf(request.member().memberId());
         return request.sources().heap().parts().stream()
@@ -97,7 +97,7 @@ final class DoctorPage {
                 .with("cause", advice.map(CauseAnalysis.Advice::cause));
     }
 
-    /** Renders what a bug report needs. Of keys it has only the first folder, because the rest may be secret. */
+    /** Renders what a bug report needs. Keys are cut after their first segment, because the rest may be secret. */
     static JsonBuilder renderBundle(PageRequest request) throws InterruptedException {
         if (!request.viewer().isRoot()) {
             return TopPage.needsRoot();

@@ -55,7 +55,7 @@ final class HaproxyPage {
     private final PageRequest request;
     private final String prefix;
 
-    /** The proxies whose lease has expired lately. Their HAProxy may still run, with an old configuration. */
+    /** The proxies whose lease has recently expired. Their HAProxy may still run, with an old configuration. */
     private final List<String> stopped = new ArrayList<>();
 
     /** The status of one running {@code haproxy-template}. */
@@ -71,7 +71,7 @@ final class HaproxyPage {
 
     private HaproxyPage(PageRequest request) {
         this.request = request;
-        this.prefix = "pharos.haproxy/" + RegistryReader.folderOf(request) + "/";
+        this.prefix = "pharos.haproxy/" + RegistryReader.prefixOf(request) + "/";
     }
 
     static JsonBuilder render(PageRequest request) {
@@ -202,7 +202,7 @@ final class HaproxyPage {
                 .with("sources", registry.flatMap(keys -> files.map(texts -> sourcesOfLines(texts, keys)))));
     }
 
-    /** Returns the texts by their paths; empty if they were too large to be published, or are malformed. */
+    /** Returns the contents of the files by path; empty if they were too large to be published, or are malformed. */
     private Optional<Map<String, String>> files(Proxy proxy, Generation generation) {
         Bytes key = Bytes.fromUtf8(prefix + proxy.name() + "/generations/" + generation.number());
         return request.keys().get(key).flatMap(pair -> {
@@ -227,7 +227,7 @@ final class HaproxyPage {
     }
 
     private List<JsonBuilder> changesAfter(long revision, KeyReader keys) {
-        KeyRange range = new RegistryReader(keys, RegistryReader.folderOf(request)).rangeOf("");
+        KeyRange range = new RegistryReader(keys, RegistryReader.prefixOf(request)).rangeOf("");
         return keys.changes(range, MAX_CHANGES).stream()
                 .takeWhile(change -> change.revision() > revision && !request.isFull())
                 .map(change -> new JsonBuilder()
@@ -268,7 +268,7 @@ final class HaproxyPage {
         ConfigLineSources(PageRequest request, KeyReader keys) {
             this.request = request;
             this.keys = keys;
-            this.registry = new RegistryReader(keys, RegistryReader.folderOf(request));
+            this.registry = new RegistryReader(keys, RegistryReader.prefixOf(request));
             registry.forEachInstance("", instance -> {
                 instance.registered()
                         .ifPresent(own -> add(instance, own.host(), own.ports().values()));

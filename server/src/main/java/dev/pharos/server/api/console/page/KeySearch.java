@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the keys that contain a text, or whose values do. Upper and lower case of ASCII letters don't matter. */
+/** Finds the keys whose name or value contains a string, ignoring the case of ASCII letters. */
 final class KeySearch {
     private static final int MAX_RESULTS = 100;
     private static final int MAX_TEXT_BYTES = 256;

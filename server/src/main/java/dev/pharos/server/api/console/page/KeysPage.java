@@ -49,30 +49,30 @@ final class KeysPage {
     }
 
     /**
-     * Lists the keys and folders directly below the prefix. It skips each folder with one search in the index, so the
-     * number of keys in it doesn't matter.
+     * Lists the keys and sub-prefixes directly below the prefix. It skips each sub-prefix with one index lookup,
+     * regardless of the number of keys under it.
      *
      * @return the key at which the listing continues
      */
     private Optional<Bytes> listLevel() {
         KeyRange rest = requestedRange(request);
-        Map<Bytes, JsonBuilder> folders = new LinkedHashMap<>();
+        Map<Bytes, JsonBuilder> subPrefixes = new LinkedHashMap<>();
         Optional<Bytes> next = keys.walk(rest, entry -> !keys.exists(entry));
         while (next.isPresent() && entries.size() < MAX_ENTRIES && !request.isFull() && !keys.isOutOfTime()) {
-            Optional<Bytes> folder = folderOf(next.get());
+            Optional<Bytes> subPrefix = subPrefixOf(next.get());
             JsonBuilder entry = new JsonBuilder()
-                    .with(folder.isPresent() ? "folder" : "key", request.show(folder.orElse(next.get())));
+                    .with(subPrefix.isPresent() ? "folder" : "key", request.show(subPrefix.orElse(next.get())));
             entries.add(entry);
-            folder.ifPresent(name -> folders.put(name, entry));
+            subPrefix.ifPresent(name -> subPrefixes.put(name, entry));
             rest = KeyRange.from(
-                    folder.map(KeyRange::prefixEnd).orElse(next.get().successor()), rest.rangeEnd());
+                    subPrefix.map(KeyRange::prefixEnd).orElse(next.get().successor()), rest.rangeEnd());
             next = keys.walk(rest, following -> !keys.exists(following));
         }
-        folders.forEach((folder, entry) -> entry.with("count", keys.count(KeyRange.prefix(folder))));
+        subPrefixes.forEach((subPrefix, entry) -> entry.with("count", keys.count(KeyRange.prefix(subPrefix))));
         return next;
     }
 
-    private Optional<Bytes> folderOf(Bytes key) {
+    private Optional<Bytes> subPrefixOf(Bytes key) {
         for (int i = prefix.length(); i < key.length(); i++) {
             if (key.byteAt(i) == '/') {
                 return Optional.of(key.slice(0, i + 1));

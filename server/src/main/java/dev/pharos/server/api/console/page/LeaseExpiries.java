@@ -17,17 +17,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Finds out when leases expire. Only the leader knows that, so the answers are shared by all pages for a moment, and
- * the number of open questions is limited. Thread-safe.
+ * Finds out when leases expire. Only the leader has this information, so its responses are cached briefly for all
+ * pages, and the number of pending requests is limited. Thread-safe.
  */
 public final class LeaseExpiries {
     private static final Duration MAX_AGE = Duration.ofSeconds(1);
     private static final long WAIT_MILLIS = 300;
-    private static final int MAX_OPEN_QUESTIONS = 200;
+    private static final int MAX_PENDING_REQUESTS = 200;
 
     private final MemberContext member;
     private final LeaseOperations leases;
-    private final Semaphore questions = new Semaphore(MAX_OPEN_QUESTIONS);
+    private final Semaphore requestPermits = new Semaphore(MAX_PENDING_REQUESTS);
     private final AsyncLoadingCache<Long, OptionalLong> expiries;
 
     public LeaseExpiries(MemberContext member, LeaseOperations leases) {
@@ -35,39 +35,40 @@ public final class LeaseExpiries {
         this.leases = leases;
         this.expiries = Caffeine.newBuilder()
                 .expireAfterWrite(MAX_AGE)
-                .maximumSize(10L * MAX_OPEN_QUESTIONS)
+                .maximumSize(10L * MAX_PENDING_REQUESTS)
                 .executor(Runnable::run)
-                .buildAsync((id, executor) -> ask(id));
+                .buildAsync((id, executor) -> requestExpiry(id));
     }
 
-    private CompletableFuture<OptionalLong> ask(long id) {
-        if (member.status().leader() == 0 || !questions.tryAcquire()) {
+    private CompletableFuture<OptionalLong> requestExpiry(long id) {
+        if (member.status().leader() == 0 || !requestPermits.tryAcquire()) {
             return CompletableFuture.completedFuture(OptionalLong.empty());
         }
         return leases.timeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).build())
-                .handle((answer, failure) -> {
-                    questions.release();
-                    return failure != null || answer.getTTL() == LeaseOperations.NO_SUCH_LEASE
+                .handle((response, failure) -> {
+                    requestPermits.release();
+                    return failure != null || response.getTTL() == LeaseOperations.NO_SUCH_LEASE
                             ? OptionalLong.empty()
-                            : OptionalLong.of(System.currentTimeMillis() + TimeUnit.SECONDS.toMillis(answer.getTTL()));
+                            : OptionalLong.of(
+                                    System.currentTimeMillis() + TimeUnit.SECONDS.toMillis(response.getTTL()));
                 })
                 .toCompletableFuture();
     }
 
-    /** Adds the field {@code expires} to the JSON of each lease for which the leader answers in time. */
+    /** Adds the field {@code expires} to the JSON of each lease for which the leader responds in time. */
     void addTo(List<Map.Entry<Long, JsonBuilder>> leasesWithJson) throws InterruptedException {
-        List<CompletableFuture<OptionalLong>> answers = leasesWithJson.stream()
-                .limit(MAX_OPEN_QUESTIONS)
+        List<CompletableFuture<OptionalLong>> responses = leasesWithJson.stream()
+                .limit(MAX_PENDING_REQUESTS)
                 .map(lease -> expiries.get(lease.getKey()))
                 .toList();
         try {
-            CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+            CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
                     .get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException incomplete) {
-            // The page does without the missing answers.
+            // The page omits the missing expiry times.
         }
-        for (int i = 0; i < answers.size(); i++) {
-            leasesWithJson.get(i).getValue().with("expires", answers.get(i).getNow(OptionalLong.empty()));
+        for (int i = 0; i < responses.size(); i++) {
+            leasesWithJson.get(i).getValue().with("expires", responses.get(i).getNow(OptionalLong.empty()));
         }
     }
 

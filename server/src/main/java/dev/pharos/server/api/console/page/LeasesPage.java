@@ -34,7 +34,7 @@ final class LeasesPage {
     private final LeaseStore store;
     private final OptionalLong selected;
 
-    /** The leases to show, and one more if there is one. */
+    /** The leases to show, and the first lease of the next page, if any. */
     private final NavigableMap<Long, LeaseKeys> leases = new TreeMap<>();
 
     private boolean isIncomplete;
@@ -67,7 +67,8 @@ final class LeasesPage {
         } catch (NumberFormatException malformed) {
             throw new PageException(
                     400,
-                    "invalid lease ID \"" + text + "\": expected up to 16 hexadecimal digits, such as 694d9b3ce2a4f50c");
+                    "invalid lease ID \"" + text
+                            + "\": expected up to 16 hexadecimal digits, such as 694d9b3ce2a4f50c");
         }
     }
 
@@ -117,7 +118,7 @@ final class LeasesPage {
         }
     }
 
-    /** Leases have no history, but their keys have. A key that hasn't changed since still has the same lease. */
+    /** Leases have no history, but their keys do. A key that hasn't changed since still has the same lease. */
     private void findInKeys(long from, long to) {
         Optional<Bytes> stop = keys.walk(KeyRange.all(), entry -> {
             long id = keys.isChangedLater(entry)

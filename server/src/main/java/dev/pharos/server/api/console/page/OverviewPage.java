@@ -48,7 +48,7 @@ final class OverviewPage {
         return json.with("problems", Lists.transform(problems, OverviewPage::describe));
     }
 
-    /** Renders all but the problems, which it adds to a list. */
+    /** Renders everything except the problems, which it adds to a list. */
     static JsonBuilder render(PageRequest request, List<ClusterProblem> problems) throws InterruptedException {
         // Reports are about the present only.
         Map<Long, MemberStatus> statuses =
@@ -150,7 +150,9 @@ final class OverviewPage {
         }
     }
 
-    /** A service without instances has no keys, so only the history knows it. It may have been ended on purpose. */
+    /**
+     * A service without instances has no keys, so it appears only in the history. It may have been stopped on purpose.
+     */
     private void addVanishedServices() {
         RegistryReader registry = new RegistryReader(request);
         Set<String> vanished = request.keys().changes(registry.rangeOf(""), MAX_CHANGES).stream()
@@ -163,13 +165,13 @@ final class OverviewPage {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         problems.addAll(sites.serviceProblems(vanished, MAX_SERVICE_PROBLEMS));
         vanished.stream()
-                .filter(service -> !sites.judges(service) && !request.isFull())
+                .filter(service -> !sites.covers(service) && !request.isFull())
                 .limit(MAX_SERVICE_PROBLEMS)
                 .forEach(service -> problems.add(ClusterProblem.warning(
                         ProblemKind.SERVICE_VANISHED, Map.of("service", request.counted(service)))));
     }
 
-    /** Counts instances, which arrive service by service, and reports the services that nobody can call. */
+    /** Counts instances, which arrive service by service, and reports the services without an available instance. */
     private final class ServiceTally {
         String service = "";
         boolean isCallable = true;
@@ -191,7 +193,7 @@ final class OverviewPage {
         }
 
         void endService() {
-            if (!isCallable && !sites.judges(service) && reported++ < MAX_SERVICE_PROBLEMS && !request.isFull()) {
+            if (!isCallable && !sites.covers(service) && reported++ < MAX_SERVICE_PROBLEMS && !request.isFull()) {
                 problems.add(new ClusterProblem(
                         ProblemKind.SERVICE_UNAVAILABLE, true, Map.of("service", request.counted(service))));
             }

@@ -30,12 +30,12 @@ public final class PageRenderer {
                             + " address window sort quick exact only after")
                     .split(" "));
 
-    /** The page that is asked with a POST, and the parameter in which it gets the body. */
+    /** The page that is requested with a POST, and the parameter in which it gets the body. */
     public static final String POSTED_PAGE = "config-plan";
 
     public static final String BODY = "body";
 
-    /** Pages that have to look at every key say that they are incomplete after this time. */
+    /** Pages that scan every key stop after this time, and are marked as incomplete. */
     private static final Duration TIME_LIMIT = Duration.ofSeconds(2);
 
     private static final Map<String, Page> PAGES = Map.ofEntries(
@@ -111,7 +111,7 @@ public final class PageRenderer {
         }
     }
 
-    /** Browsers share renderings, so all of those without a user are one tenant. */
+    /** Browsers share renderings, so all anonymous viewers are one tenant. */
     private Account accountOf(Viewer viewer) {
         return memory.open(viewer.user().isEmpty() ? Tenant.SERVER : new Tenant(Tenant.Kind.USER, viewer.user()));
     }
@@ -145,7 +145,7 @@ public final class PageRenderer {
                 .with("isCritical", problems.stream().anyMatch(ClusterProblem::isCritical));
     }
 
-    /** A member that reaches no other one may itself be cut off, so it then names them all. */
+    /** A member that reaches no peer may itself be partitioned, so it then lists all peers. */
     private List<String> otherUrls(ClusterSnapshot cluster) {
         List<ClusterMember> others = cluster.members().stream()
                 .filter(member -> member.id() != sources.member().memberId())
@@ -161,7 +161,7 @@ public final class PageRenderer {
     /**
      * Renders the targets for Prometheus' HTTP discovery. The caller makes sure that the store is current.
      *
-     * @throws PageException if the answer would be incomplete
+     * @throws PageException if the response would be incomplete
      */
     public String prometheusTargets(Map<String, String> parameters, Viewer viewer, long maxChars) {
         try (Account account = accountOf(viewer)) {

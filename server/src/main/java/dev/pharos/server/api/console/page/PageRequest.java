@@ -18,15 +18,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * One request for a page: its parameters, the moment that it asks about, and the sources of its data. It also counts
- * the size of the answer, since keys and values can be megabytes long. Not thread-safe.
+ * One request for a page: its parameters, the point in time that it shows, and the sources of its data. It also counts
+ * the size of the response, since keys and values can be megabytes long. Not thread-safe.
  */
 final class PageRequest {
-    private static final int MAX_ANSWER_CHARS = 1 << 20;
+    private static final int MAX_RESPONSE_CHARS = 1 << 20;
     private static final int EXCERPT_BYTES = 200;
 
     /** The text, and its copies in the rendered JSON. */
-    private static final long BYTES_PER_ANSWER_CHAR = 6;
+    private static final long BYTES_PER_RESPONSE_CHAR = 6;
 
     private final PageRenderer.Sources sources;
     private final Map<String, String> parameters;
@@ -36,7 +36,7 @@ final class PageRequest {
     private final KeyReader keys;
     private final long nowMillis = System.currentTimeMillis();
     private final boolean isPast;
-    private long answerChars;
+    private long responseChars;
 
     /** @throws PageException if the parameters name a moment that can't be shown */
     PageRequest(
@@ -60,12 +60,13 @@ final class PageRequest {
         }
         if (revision < view.compactRevision()) {
             throw new PageException(
-                    410, "revision " + revision + " has been compacted; the oldest revision is " + view.compactRevision());
+                    410,
+                    "revision " + revision + " has been compacted; the oldest revision is " + view.compactRevision());
         }
         this.keys = new KeyReader(view, revision, viewer, timeLimit);
     }
 
-    /** Returns the same request with the newest keys, and with all its time left. */
+    /** Returns the same request with the newest keys, and with a new time limit. */
     PageRequest renewed() {
         return new PageRequest(sources, parameters, viewer, memory, timeLimit);
     }
@@ -81,7 +82,8 @@ final class PageRequest {
                     "this member has no record of a revision as early as " + text("time")
                             + "; specify a later time or a revision");
         }
-        if (parameters.containsKey("exact") && !sources.cluster().timeline().knows(requestedTime(), nowMillis)) {
+        if (parameters.containsKey("exact")
+                && !sources.cluster().timeline().isRevisionKnownAt(requestedTime(), nowMillis)) {
             throw new PageException(
                     410,
                     "this member was down or disconnected at " + text("time")
@@ -175,12 +177,12 @@ final class PageRequest {
                 : Optional.of(sources.cluster().current());
     }
 
-    /** Returns a key as text for the answer. */
+    /** Returns a key as a string for the response. */
     String show(Bytes key) {
         return counted(KeyText.encode(key));
     }
 
-    /** Returns the beginning of a value as text for the answer. */
+    /** Returns the beginning of a value as a string for the response. */
     String excerpt(Bytes value) {
         return counted(shorten(value));
     }
@@ -191,10 +193,10 @@ final class PageRequest {
                 : value.slice(0, EXCERPT_BYTES).toUtf8() + "...";
     }
 
-    /** Counts a text that becomes part of the answer. */
+    /** Counts a string that becomes part of the response. */
     String counted(String text) {
-        answerChars += text.length();
-        hold(BYTES_PER_ANSWER_CHAR * text.length());
+        responseChars += text.length();
+        hold(BYTES_PER_RESPONSE_CHAR * text.length());
         return text;
     }
 
@@ -213,8 +215,8 @@ final class PageRequest {
         return memory.tryCharge(bytes);
     }
 
-    /** Whether the lists of the answer must end here. */
+    /** Whether the response has reached its size limit, so that its lists must be truncated. */
     boolean isFull() {
-        return answerChars > MAX_ANSWER_CHARS;
+        return responseChars > MAX_RESPONSE_CHARS;
     }
 }

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The registered instances in the format of Prometheus' HTTP service discovery. Prometheus drops every target that an
- * answer lacks, so an answer is complete or an error.
+ * The registered instances in the format of Prometheus' HTTP service discovery. Prometheus drops every target that a
+ * response lacks, so a response is either complete or an error.
  */
 final class PrometheusTargets {
     private static final String LABEL = "__meta_pharos_";

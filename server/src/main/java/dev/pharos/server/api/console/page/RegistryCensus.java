@@ -28,7 +28,7 @@ public final class RegistryCensus {
     private static final int MAX_SITES = 8;
     private static final int MAX_VISITS = 10 * MAX_SERVICES;
 
-    /** What isn't read by then keeps its numbers until the next count. */
+    /** Services that are not read within this time keep their old numbers until the next count. */
     private static final Duration TIME_LIMIT = Duration.ofSeconds(3);
 
     private static final Viewer SERVER = new Viewer("", Optional.empty(), 0);
@@ -48,7 +48,7 @@ public final class RegistryCensus {
      */
     public record Service(Map<String, Integer> byStatus, int available, Version version, long seenNanos) {}
 
-    /** How many instances of other sites can take the calls of a service, and when that was last more than none. */
+    /** How many instances of other sites can take the calls of a service, and when any last could. */
     private record Elsewhere(int available, long seenNanos) {}
 
     /** A deletion lowers the number of keys, and any other change raises the revision. */
@@ -62,7 +62,7 @@ public final class RegistryCensus {
         return layout.folder();
     }
 
-    /** Returns the services by name, also those that have lately lost their last instance. */
+    /** Returns the services by name, including those that have recently lost their last instance. */
     public Map<String, Service> count(ReadView view, long nowNanos) {
         Set<String> names = findNames(view);
         countElsewhere(names, view, nowNanos);

@@ -58,12 +58,12 @@ final class RegistryReader {
     }
 
     RegistryReader(PageRequest request) {
-        this(request.keys(), folderOf(request));
+        this(request.keys(), prefixOf(request));
     }
 
-    RegistryReader(KeyReader keys, String folder) {
+    RegistryReader(KeyReader keys, String prefix) {
         this.keys = keys;
-        this.layout = requested(() -> new DiscoveryKeys(folder));
+        this.layout = requested(() -> new DiscoveryKeys(prefix));
     }
 
     DiscoveryKeys layout() {
@@ -71,7 +71,7 @@ final class RegistryReader {
     }
 
     /** Returns the first part of the registry's keys. */
-    static String folderOf(PageRequest request) {
+    static String prefixOf(PageRequest request) {
         return request.text("folder").isEmpty() ? "discovery" : request.text("folder");
     }
 

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The page of the services: their instances that match a filter, and the last arrivals and departures. */
+/** The page of the services: their instances that match a filter, and the last registrations and deregistrations. */
 final class ServicesPage {
     private static final int MAX_SERVICES = 1000;
     private static final int MAX_INSTANCES = 200;
@@ -89,7 +89,8 @@ final class ServicesPage {
                 .toList();
         if (filter.size() > MAX_FILTER_TERMS || filter.stream().anyMatch(term -> term.length() > MAX_TERM_CHARS)) {
             throw new PageException(
-                    400, "a filter is limited to " + MAX_FILTER_TERMS + " words of up to " + MAX_TERM_CHARS + " characters");
+                    400,
+                    "a filter is limited to " + MAX_FILTER_TERMS + " words of up to " + MAX_TERM_CHARS + " characters");
         }
     }
 
@@ -244,7 +245,7 @@ final class ServicesPage {
                 .with("user", deletion.map(Deletion::user).filter(user -> !user.isEmpty()));
     }
 
-    /** An instance that shuts down says {@code draining} before it deletes its key. */
+    /** An instance that shuts down sets its status to {@code draining} before it deletes its key. */
     private String causeOfDeparture(Event change, ParsedKey name, Optional<Cause> cause) {
         boolean wasDraining = request.keys()
                 .before(change)

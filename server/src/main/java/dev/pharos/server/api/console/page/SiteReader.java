@@ -51,14 +51,14 @@ final class SiteReader {
     }
 
     FailoverPolicy policyOf(String service) {
-        // Callers ask several questions about one service before they move to the next.
+        // Callers make several queries about one service before they move to the next.
         if (lastPolicy == null || !lastPolicy.getKey().equals(service)) {
             lastPolicy = Map.entry(service, FailoverPolicy.of(new ServiceSettings(local.settingsOf(service))));
         }
         return lastPolicy.getValue();
     }
 
-    /** Returns where the calls of a service go once they have settled. */
+    /** Returns the steady-state distribution of a service's calls among the sites. */
     List<SiteShare> sharesOf(String service) {
         List<Site> sites = policyOf(service).order().stream()
                 .map(site -> read(site, service))

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The links from other sites, and where the calls of the services with failover go once they have settled. */
+/** The links from other sites, and the steady-state distribution of the calls of services with failover. */
 final class SitesPage {
     private static final int MAX_SERVICES = 500;
 
@@ -36,7 +36,7 @@ final class SitesPage {
         this.sites = new SiteReader(request.keys(), local);
     }
 
-    /** Returns the links that don't work. The first copy may take its time. */
+    /** Returns the links that don't work. A link that is making its first copy is not a problem. */
     List<ClusterProblem> linkProblems() {
         return sites.links().stream()
                 .filter(link -> link.state() != SiteLink.State.CURRENT
@@ -48,12 +48,12 @@ final class SitesPage {
     }
 
     /** Returns whether {@link #serviceProblems} covers a service: it uses other sites, and the viewer may read them. */
-    boolean judges(String service) {
+    boolean covers(String service) {
         return sites.policyOf(service).usesOtherSites() && mayReadCopies(service);
     }
 
     /**
-     * Judges the services that use other sites by what their callers experience.
+     * Finds the problems of services that use other sites, from the point of view of their callers.
      *
      * @param vanished the services that have recently lost their last instance in this site
      */
@@ -61,8 +61,8 @@ final class SitesPage {
         List<ClusterProblem> critical = new ArrayList<>();
         List<ClusterProblem> warnings = new ArrayList<>();
         Optional<Bytes> unused = forEachService(service -> {
-            if (judges(service)) {
-                judge(service, sites.sharesOf(service), vanished.contains(service) || local.hasInstances(service))
+            if (covers(service)) {
+                findProblem(service, sites.sharesOf(service), vanished.contains(service) || local.hasInstances(service))
                         .filter(problem ->
                                 !request.keys().isOutOfTime() && (problem.isCritical() || warnings.size() < limit))
                         .ifPresent(problem -> (problem.isCritical() ? critical : warnings).add(problem));
@@ -79,7 +79,7 @@ final class SitesPage {
                 .map(SiteKeys::new);
     }
 
-    /** Settings may outlive a service, so only one that has or recently had instances is missed. */
+    /** Settings may outlive a service, so a service counts only if it has or recently had instances. */
     private boolean belongsElsewhere(String service) {
         return otherSitesOf(service)
                 .map(site -> new RegistryReader(
@@ -97,7 +97,7 @@ final class SitesPage {
                 .allMatch(prefix -> request.viewer().may(Access.READ, KeyRange.prefix(Bytes.fromUtf8(prefix))));
     }
 
-    private Optional<ClusterProblem> judge(String service, List<SiteShare> shares, boolean isLocalService) {
+    private Optional<ClusterProblem> findProblem(String service, List<SiteShare> shares, boolean isLocalService) {
         SiteShare ownSite = shares.stream()
                 .filter(share -> share.site().equals(SiteShare.LOCAL))
                 .findFirst()

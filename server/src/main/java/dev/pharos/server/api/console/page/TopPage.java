@@ -81,7 +81,7 @@ final class TopPage {
         ToDoubleFunction<Usage> weight = sort.isEmpty()
                 ? share
                 : row -> (double) row.get(sort.get()) + share.applyAsDouble(row) / Measure.values().length;
-        // Of equal rows, the one with the shorter name comes first: a folder before its only part.
+        // Of equal rows, the one with the shorter name comes first: a prefix before its only sub-prefix.
         return UsageTable.sorted(new TreeMap<>(rows), weight).stream()
                 .filter(row -> Arrays.stream(row.getValue().toArray()).anyMatch(sum -> sum > 0))
                 .limit(MAX_ROWS)
@@ -136,7 +136,9 @@ final class TopPage {
                     case ADDRESS -> auth.isEnabled() ? "no effect: authentication is enabled; limit the user" : null;
                     case USER -> {
                         if (!auth.isEnabled() || auth.findUser(name).isEmpty()) {
-                            yield auth.isEnabled() ? "no effect: no such user" : "no effect: authentication is disabled";
+                            yield auth.isEnabled()
+                                    ? "no effect: no such user"
+                                    : "no effect: authentication is disabled";
                         }
                         yield limitsStore && auth.permissionsOf(name).allows(Access.WRITE, KeyRange.all())
                                 ? "this user may write all keys, so every key counts toward the quota"

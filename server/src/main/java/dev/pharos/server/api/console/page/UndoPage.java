@@ -50,7 +50,7 @@ final class UndoPage {
         return request.isFull() ? tooLarge : new JsonBuilder().with("steps", rows);
     }
 
-    /** Returns the times of the revisions after one. Each period has its last revision and, if it is known, its end. */
+    /** Returns the times of the revisions after {@code after}. A period has its last revision and its end, if known. */
     static JsonBuilder renderTimes(PageRequest request) {
         List<RevisionTime> periods = request.monitor()
                 .timeline()

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The user who looks at a page.
+ * The user who views a page.
  *
  * @param user empty while authentication is disabled
- * @param permissions the current ones, also for pages about the past; empty while authentication is disabled
+ * @param permissions the current permissions, also for pages about the past; empty while authentication is disabled
  * @param authRevision the revision of the users and roles that the permissions are from
  */
 public record Viewer(String user, Optional<UserPermissions> permissions, long authRevision) {
