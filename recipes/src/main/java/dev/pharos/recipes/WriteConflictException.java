@@ -14,7 +14,7 @@ public final class WriteConflictException extends RuntimeException {
     private final transient List<Bytes> keys;
 
     public WriteConflictException(Collection<Bytes> keys, int attempts) {
-        super("gave up after " + attempts + " attempts, because others kept writing " + keys);
+        super("the update failed after " + attempts + " attempts, because other clients kept modifying " + keys);
         this.keys = List.copyOf(keys);
     }
 

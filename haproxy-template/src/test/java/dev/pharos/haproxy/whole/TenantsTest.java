@@ -155,7 +155,7 @@ final class TenantsTest {
             proxy.awaitStatus("the registry refuses --publish");
 
             assertThat(proxy.status()).contains("\"well\": false", "space exceeded");
-            assertThat(proxy.log()).contains("the cluster refuses a lease");
+            assertThat(proxy.log()).contains("the cluster rejected a lease request");
         }
     }
 }

@@ -203,7 +203,7 @@ class ConfigImportTest extends ApplicationFixture {
         cluster.member(0).stop();
         assertThat(start(TypedBeans.class, properties).getBean(Shop.class).getDays())
                 .isEqualTo(5);
-        assertThat(output).contains("Starting with the last good configuration", "because the cluster can't be read");
+        assertThat(output).contains("Starting with the last good configuration", "because the cluster cannot be read");
     }
 
     @Test
@@ -324,7 +324,7 @@ class ConfigImportTest extends ApplicationFixture {
         ApplicationContext application = start(Beans.class, IMPORT);
 
         client.kv().put("config/orders.yml", "greeting: [bad");
-        await().until(() -> output.getAll().contains("and kept all values. config/orders.yml: line 1"));
+        await().until(() -> output.getAll().contains("and kept the previous values. config/orders.yml: line 1"));
         awaitGreeting(application, "good");
         assertThatThrownBy(() -> start(Beans.class, IMPORT)).hasMessageContaining("config/orders.yml");
         assertThat(output).contains("Correct the value of the key");
@@ -381,7 +381,7 @@ class ConfigImportTest extends ApplicationFixture {
 
         client.kv()
                 .commit(Txn.of(Put.of("config/orders.yml", "a: ["), Put.of("config/database/greeting", "held back")));
-        await().until(() -> output.getAll().contains("Refused a change"));
+        await().until(() -> output.getAll().contains("Rejected a configuration change"));
         client.kv().delete("config/orders.yml");
 
         awaitGreeting(application, "held back");

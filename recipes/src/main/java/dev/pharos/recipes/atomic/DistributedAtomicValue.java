@@ -127,7 +127,7 @@ public final class DistributedAtomicValue<T> {
         Futures.await(batcher.apply(old -> bytes));
     }
 
-    /** The function may run several times; its last run is the one that counts. */
+    /** The predicate may be evaluated several times. The last evaluation determines the result. */
     boolean setIf(Predicate<Optional<T>> isExpected, T value) {
         AtomicBoolean matched = new AtomicBoolean();
         compute(current -> {
@@ -176,7 +176,7 @@ public final class DistributedAtomicValue<T> {
     CompletableFuture<T> addAsync(long addend, T initial, UnaryOperator<T> change) {
         CompletableFuture<Optional<Bytes>> updated = batcher.add(addend, old -> {
             T next = change.apply(old.<T>map(decoder).orElse(initial));
-            return Optional.of(encoder.apply(Objects.requireNonNull(next, "the change returned null")));
+            return Optional.of(encoder.apply(Objects.requireNonNull(next, "the update function returned null")));
         });
         return Futures.propagateCancellation(updated, updated.thenApply(value -> decoder.apply(value.orElseThrow())));
     }
@@ -200,14 +200,14 @@ public final class DistributedAtomicValue<T> {
                 pair -> listener.accept(toValue(pair)),
                 reason -> LOG.log(
                         System.Logger.Level.WARNING,
-                        "the servers ended the watch of " + key.key() + "; its listener gets no more changes",
+                        "the servers cancelled the watch on " + key.key() + "; its listener receives no more changes",
                         reason));
     }
 
     /**
      * Reports the current pair of the key and each later one.
      *
-     * @param onEnd called with the reason if the servers end the watch
+     * @param onEnd called with the reason if the servers cancel the watch
      */
     private Subscription watch(Consumer<Optional<KeyValue>> listener, Consumer<CallFailedException> onEnd) {
         WatchListener events = new WatchListener() {
@@ -248,7 +248,7 @@ public final class DistributedAtomicValue<T> {
         try {
             return condition.test(Futures.awaitInterruptibly(getAsync()));
         } catch (CallFailedException failure) {
-            throw failure.withContext("no value of " + key.key() + " was received within " + DurationText.of(timeout));
+            throw failure.withContext("the value of " + key.key() + " was not read within " + DurationText.of(timeout));
         }
     }
 
@@ -278,8 +278,8 @@ public final class DistributedAtomicValue<T> {
     }
 
     /**
-     * Combines concurrent changes of one key by this program. Changes that arrive while a write is under way are
-     * applied together by the next write, so threads of one program don't conflict with each other. Thread-safe.
+     * Batches this process's concurrent changes of one key. Changes that arrive while a write is in flight are applied
+     * together by the next write, so threads of one process don't conflict with each other. Thread-safe.
      */
     private final class UpdateBatcher {
         private static final int MAX_PENDING = 100_000;
@@ -290,7 +290,7 @@ public final class DistributedAtomicValue<T> {
         private List<PendingUpdate> pending = new ArrayList<>();
         private boolean writing;
 
-        /** Completes with the new value. Fails with whatever the change throws; it changes nothing then. */
+        /** Completes with the new value. If the change throws, the future fails and the value is unchanged. */
         CompletableFuture<Optional<Bytes>> apply(UnaryOperator<Optional<Bytes>> transform) {
             return add(0, transform);
         }
@@ -301,7 +301,7 @@ public final class DistributedAtomicValue<T> {
             synchronized (this) {
                 if (pending.size() == MAX_PENDING) {
                     throw new IllegalStateException(
-                            "too many pending changes of " + key.key() + "; the limit is " + MAX_PENDING);
+                            "too many pending updates of " + key.key() + "; the limit is " + MAX_PENDING);
                 }
                 pending.add(update);
                 if (writing) {
@@ -389,8 +389,8 @@ public final class DistributedAtomicValue<T> {
     }
 
     /**
-     * Applies one change to an {@link OptimisticKey}, and repeats it until no other client writes in between. After a
-     * few attempts it takes its {@link FairTurn}. One attempt is under way at a time.
+     * Applies one change to an {@link OptimisticKey}, and retries until no other client writes in between. After a few
+     * attempts, the update takes a {@link FairTurn}. One attempt is in flight at a time.
      */
     private final class OptimisticUpdate {
         private static final int MAX_ATTEMPTS = 100;
@@ -415,8 +415,8 @@ public final class DistributedAtomicValue<T> {
         }
 
         /**
-         * Like {@link #start}, for a change that adds a number to a counter. A member of Pharos does that without
-         * conflicts. The change is then only applied to the old value for the sake of its results.
+         * Like {@link #start}, for a change that adds a number to a counter. A Pharos member adds without conflicts.
+         * The change is then applied to the old value only to compute the callers' results.
          */
         CompletableFuture<Void> add(long addend) {
             return key.readCached().thenCompose(known -> add(addend, known));
@@ -445,7 +445,7 @@ public final class DistributedAtomicValue<T> {
                     });
         }
 
-        /** An older member does not know the call, and none accepts a very long key. */
+        /** An older member does not implement the RPC, and every member rejects it for a very long key. */
         private CompletableFuture<OptionalLong> noteRejection(Throwable failure) {
             isAdditionRejected = CompletionCause.of(failure) instanceof CallFailedException call
                     && call.outcome() == CallFailedException.Outcome.NOT_APPLIED

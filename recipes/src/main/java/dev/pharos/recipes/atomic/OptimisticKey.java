@@ -73,7 +73,7 @@ final class OptimisticKey {
         return client.kv().async().get(Get.key(key)).thenApply(response -> remember(ReadValue.of(response)));
     }
 
-    /** The last known value if it is recent, and otherwise a new read. It is good enough for a first attempt. */
+    /** Returns the cached value if it is recent, and otherwise reads the key. Sufficient for a first attempt. */
     CompletableFuture<ReadValue> readCached() {
         ReadValue recent = latest;
         return recent != null && System.nanoTime() - recent.readAtNanos() < RECENT_NANOS
@@ -89,10 +89,10 @@ final class OptimisticKey {
     }
 
     /**
-     * Writes or deletes the value, unless somebody has written it since.
+     * Writes or deletes the value, unless another client has written the key since it was read.
      *
      * @param value empty deletes the current value, which must exist
-     * @param conditions must hold, too
+     * @param conditions additional conditions for the write
      */
     CompletableFuture<WriteResult> compareAndSet(ReadValue old, Optional<Bytes> value, Compare... conditions) {
         Txn txn = Txn.when(Compare.modRevision(key, Operator.EQUAL, old.modRevision()))
@@ -104,7 +104,7 @@ final class OptimisticKey {
                 .thenApply(result -> new WriteResult(result.succeeded(), resultOf(result, value)));
     }
 
-    /** Returns whether a value is one that a member adds to: none, or a number that is far from an overflow. */
+    /** Returns whether a member can add to the value: it must be absent, or a number far from an overflow. */
     static boolean canAddTo(ReadValue known) {
         return known.value()
                 .map(value -> NUMBER.matcher(value.toUtf8()).matches())
@@ -115,7 +115,7 @@ final class OptimisticKey {
         return Bytes.fromUtf8(Long.toString(number));
     }
 
-    /** Lets a member of Pharos add a number. Completes with the sum, or with empty if nothing was written. */
+    /** Adds a number on a Pharos member. Completes with the sum, or with empty if nothing was written. */
     CompletableFuture<OptionalLong> add(long addend, ReadValue known) {
         return committer
                 .addExactlyOnce(key, addend, FairTurn.prefixOf(key), known.revision())
@@ -130,7 +130,7 @@ final class OptimisticKey {
                 });
     }
 
-    /** Keeps the lease of a value that somebody has bound to one. */
+    /** Preserves the lease if another client has attached the key to a lease. */
     private Operation put(ReadValue old, Bytes value) {
         Put put = Put.of(key, value);
         return old.modRevision() == 0 ? put : put.keepLease();

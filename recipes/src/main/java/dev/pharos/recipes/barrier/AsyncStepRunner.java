@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs asynchronous steps one after the other, until one of them, or a caller that gives up, completes the result.
+ * Runs asynchronous steps sequentially, until a step completes the result or the caller cancels it.
  * Thread-safe.
  */
 final class AsyncStepRunner<R> {

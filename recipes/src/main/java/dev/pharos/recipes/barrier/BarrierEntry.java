@@ -85,8 +85,8 @@ final class BarrierEntry {
     }
 
     /**
-     * Waits until the group has left. Its first participant leaves last; if that dies inside, another one is the first,
-     * or nobody is left to clean up.
+     * Waits until the group has left. Its first participant leaves last. If that participant crashes inside, another
+     * participant becomes the first, or no participant remains to delete the ready key.
      */
     private void awaitNextGroup(KeyValue ready, Optional<KeyValue> first) {
         Txn cleanup = Txn.when(Compare.unchanged(ready)).then(Delete.key(ready.key()));
@@ -130,8 +130,8 @@ final class BarrierEntry {
     }
 
     /**
-     * Gives up, unless the group is complete: the others would miss a participant. Completes with the revision at which
-     * the barrier opened if this participant is inside.
+     * Withdraws, unless the group is complete, because the group would then lack a participant. Completes with the
+     * revision at which the barrier opened if this participant is inside.
      */
     CompletableFuture<Optional<Long>> leaveIfIncomplete() {
         opened().cancel(false);
@@ -151,13 +151,15 @@ final class BarrierEntry {
         if (view.count() >= group.size()) {
             return open().thenCompose(done -> leaveIfIncomplete());
         }
-        Compare isNobodyNew = Compare.createRevision(Bytes.fromUtf8(self().key()), Operator.LESS, view.revision() + 1)
+        Compare hasNoNewParticipant = Compare.createRevision(
+                        Bytes.fromUtf8(self().key()), Operator.LESS, view.revision() + 1)
                 .forAll(KeyRange.prefix(Bytes.fromUtf8(group.waitersPrefix())));
-        Txn leaving = Txn.when(Compare.absent(group.readyKey()), isNobodyNew).then(Delete.key(self().key()));
+        Txn leaving =
+                Txn.when(Compare.absent(group.readyKey()), hasNoNewParticipant).then(Delete.key(self().key()));
         return self().commitWithRetries(leaving).thenCompose(left -> leaveIfIncomplete());
     }
 
-    /** Gives up in any case. */
+    /** Withdraws, even if the group is complete. */
     void cancel() {
         detach(leaveIfIncomplete().thenAccept(inside -> participant().ifPresent(own -> detach(own.leave()))));
     }

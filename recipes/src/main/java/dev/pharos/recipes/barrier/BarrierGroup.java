@@ -18,10 +18,10 @@ import java.util.function.Predicate;
 /**
  * The group that meets at a double barrier, and its keys: {@code KEY/waiters/...} for each participant that has entered
  * and not left, and {@code KEY/ready} from when all have entered until the last one has left. The value of
- * {@code KEY/ready} is the create revision of the group's last participant; later ones wait for the next group.
+ * {@code KEY/ready} is the create revision of the group's last participant; later participants wait for the next group.
  */
 record BarrierGroup(Session session, String key, int size) {
-    /** A program may take part several times with the same lease; the number keeps the keys apart. */
+    /** A process may take part several times with the same lease; the number keeps the keys apart. */
     private static final AtomicLong PARTICIPANTS = new AtomicLong();
 
     String readyKey() {
@@ -37,10 +37,11 @@ record BarrierGroup(Session session, String key, int size) {
     }
 
     SessionLostException leaseLostException() {
-        return new SessionLostException("the session lost its lease while at the barrier " + key + "; enter again");
+        return new SessionLostException(
+                "the session lost its lease at the barrier " + key + "; enter the barrier again");
     }
 
-    /** Go programs write an empty value: they open the barrier for all who are waiting. */
+    /** Go clients write an empty value, which opens the barrier for all waiting participants. */
     static long lastMemberRevision(KeyValue ready) {
         return ready.value().isEmpty()
                 ? ready.createRevision()

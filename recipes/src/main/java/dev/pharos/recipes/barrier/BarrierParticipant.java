@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 
 /**
  * One participation in a double barrier: the key, from before it is written until it is certainly deleted, and its
- * lease. Requests are retried until they are answered or the lease has ended, because others would wait for a key that
- * is left behind. Immutable.
+ * lease. Requests are retried until they get a response or the lease has ended, because other participants would wait
+ * for a key that is left behind. Immutable.
  */
 record BarrierParticipant(BarrierGroup group, KeepAliveLease lease, String name) {
     String key() {
@@ -53,7 +53,7 @@ record BarrierParticipant(BarrierGroup group, KeepAliveLease lease, String name)
         return commitWithRetries(Txn.of(Delete.key(key())));
     }
 
-    /** Commits an idempotent transaction, and retries until it is answered. */
+    /** Commits an idempotent transaction, and retries until there is a response. */
     CompletableFuture<TxnResult> commitWithRetries(Txn txn) {
         return retry(() -> group.session().client().kv().async().send(txn));
     }
@@ -94,8 +94,8 @@ record BarrierParticipant(BarrierGroup group, KeepAliveLease lease, String name)
         }
 
         /**
-         * The revision at which the barrier opened for this participant; empty if it is closed, or open for earlier
-         * ones only.
+         * The revision at which the barrier opened for this participant; empty if it is closed, or open only for
+         * earlier participants.
          */
         Optional<Long> openedAt() {
             return ready.filter(open ->

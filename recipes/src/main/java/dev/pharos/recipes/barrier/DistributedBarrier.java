@@ -76,7 +76,7 @@ public final class DistributedBarrier {
     private void setBarrier(Put put) {
         Txn set = Txn.when(Compare.absent(key)).then(put);
         CompletableFuture<?> done = retry(() -> fence.send(WriteFence.NO_LEASE, set));
-        // The barrier may be removed through another object, which doesn't know of this write.
+        // The barrier may be removed through another instance, whose fence does not cover this write.
         whenDone(done, (result, failure) -> fence.settleEventually());
         Futures.await(done.copy());
     }

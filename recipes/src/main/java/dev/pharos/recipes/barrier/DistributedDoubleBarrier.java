@@ -137,7 +137,7 @@ public final class DistributedDoubleBarrier {
     private synchronized BarrierEntry begin() {
         if (current != null) {
             throw new IllegalStateException(
-                    "this participant has entered " + group.key() + " already; call leave first");
+                    "this participant has already entered the barrier " + group.key() + "; call leave first");
         }
         BarrierEntry entry = BarrierEntry.start(group);
         current = entry;
@@ -180,7 +180,7 @@ public final class DistributedDoubleBarrier {
         BarrierEntry entry = current;
         Long opened = openedAt;
         if (entry == null || opened == null) {
-            throw new IllegalStateException("this participant is not inside " + group.key());
+            throw new IllegalStateException("this participant is not inside the barrier " + group.key());
         }
         openedAt = null;
         CompletableFuture<Void> exited = new BarrierExit(entry.self(), opened).start();

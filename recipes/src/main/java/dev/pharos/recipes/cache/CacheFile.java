@@ -99,7 +99,7 @@ final class CacheFile {
                 out.writeLong(checked.getChecksum().getValue());
             });
         } catch (IOException failure) {
-            LOG.log(System.Logger.Level.WARNING, "the cache file could not be written: {0}", failure.toString());
+            LOG.log(System.Logger.Level.WARNING, "cannot write the cache file {0}: {1}", file, failure.toString());
         }
     }
 
@@ -123,7 +123,7 @@ final class CacheFile {
         out.write(bytes.toByteArray());
     }
 
-    /** Reads the file; empty if it doesn't exist, can't be read, or is damaged. */
+    /** Reads the file; empty if it doesn't exist, can't be read, or is corrupt. */
     Optional<SavedSnapshot> load() {
         try (CheckedInputStream checked =
                 new CheckedInputStream(new BufferedInputStream(Files.newInputStream(file)), new CRC32C())) {
@@ -134,7 +134,7 @@ final class CacheFile {
             SavedSnapshot saved = read(in);
             long checksum = checked.getChecksum().getValue();
             if (in.readLong() != checksum) {
-                throw new IOException(file + " is damaged: its checksum does not match");
+                throw new IOException(file + " is corrupt: its checksum does not match");
             }
             return Optional.of(saved);
         } catch (NoSuchFileException missing) {
@@ -142,7 +142,8 @@ final class CacheFile {
         } catch (IOException unusable) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "the cache file cannot be used, so the cache starts empty: {0}",
+                    "cannot load the cache file {0}, so the cache starts empty: {1}",
+                    file,
                     unusable.toString());
             return Optional.empty();
         }

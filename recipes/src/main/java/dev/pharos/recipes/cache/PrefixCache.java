@@ -77,7 +77,7 @@ public final class PrefixCache implements AutoCloseable {
     /** The maximum interval between checks. Without it, one slow response would let the age grow for a long time. */
     private static final long MAX_CHECK_SECONDS = 10;
 
-    /** A reload reads the whole prefix, and whoever fills the cache can cause one, so reloads become rare. */
+    /** A reload reads the whole prefix, and any writer that fills the cache can cause one, so reloads back off. */
     private static final Duration FIRST_RELOAD_DELAY = Duration.ofSeconds(2);
 
     private static final Duration MAX_RELOAD_DELAY = Duration.ofMinutes(10);
@@ -90,7 +90,7 @@ public final class PrefixCache implements AutoCloseable {
     private volatile Watcher watcher;
     private final CompletableFuture<PrefixSnapshot> ready = new CompletableFuture<>();
 
-    /** The futures of {@link #ready()}. As dependents of {@link #ready}, cancelled ones would stay during an outage. */
+    /** The futures of {@link #ready()}. As dependents of {@link #ready}, cancelled ones would leak in an outage. */
     private final Set<CompletableFuture<PrefixSnapshot>> waiters = ConcurrentHashMap.newKeySet();
 
     /** Listeners are added under the monitor, like every change of the snapshot, so that none misses an update. */
@@ -105,8 +105,8 @@ public final class PrefixCache implements AutoCloseable {
     private final long openedAt = System.nanoTime();
 
     /**
-     * When the snapshot was last known to be current, on the same clock. An incoming change doesn't tell: it may have
-     * been delayed, with others behind it.
+     * When the snapshot was last known to be current, on the same clock. An incoming change does not prove that,
+     * because it may have been delayed, with further changes behind it.
      */
     private volatile long currentAt;
 
@@ -133,7 +133,7 @@ public final class PrefixCache implements AutoCloseable {
      */
     @Internal
     public interface Admission {
-        /** Sets what runs when keys were evicted to make room for those of another cache. It must not block. */
+        /** Sets the listener for evictions that make room for another cache's keys. The listener must not block. */
         void onEviction(Runnable listener);
 
         /** Forgets all keys, because the cache reads them again or is closed. */
@@ -142,7 +142,7 @@ public final class PrefixCache implements AutoCloseable {
         /** The cache has read all keys since the last call of {@link #clear}. */
         void onLoaded();
 
-        /** Counts a pair in place of its key's earlier one, if there is room for it. That may evict other keys. */
+        /** Admits a pair, replacing the earlier pair of its key, if there is room. This may evict other keys. */
         void add(KeyValue pair);
 
         void remove(Bytes key);
@@ -155,7 +155,7 @@ public final class PrefixCache implements AutoCloseable {
         /** Returns whether any pair was left out since the last call of {@link #clear}. */
         boolean isTruncated();
 
-        /** Returns the memory for the events of one revision. After a larger one, the cache reads all keys again. */
+        /** Returns the memory limit for one revision's events. If a revision exceeds it, the cache reloads. */
         long maxRevisionBytes();
     }
 
@@ -208,7 +208,7 @@ public final class PrefixCache implements AutoCloseable {
         }
     }
 
-    /** Leaves out the pairs that there is no room for. After it has been replaced, its late calls have no effect. */
+    /** Omits the pairs that exceed the memory limit. After this feed is replaced, late calls have no effect. */
     private final class BoundedFeed extends Feed implements SelectiveListener {
         private final Admission room;
 
@@ -239,7 +239,7 @@ public final class PrefixCache implements AutoCloseable {
             }
         }
 
-        /** The old state stays charged until the cluster answers, because it is served in the meantime. */
+        /** The old state stays charged until the cluster responds, because it is served in the meantime. */
         @GuardedBy("PrefixCache.this")
         private Map<Bytes, KeyValue> loading() {
             if (isLoadStarting) {
@@ -359,7 +359,7 @@ public final class PrefixCache implements AutoCloseable {
         }
     }
 
-    /** A password or a permission can be corrected while the program runs, so a refusal isn't final. */
+    /** A password or a permission can be corrected while the application runs, so a rejection isn't final. */
     private void onRejected(CallFailedException reason) {
         if (reason.isClientClosed()) {
             return;
@@ -367,7 +367,7 @@ public final class PrefixCache implements AutoCloseable {
         String message = String.valueOf(reason.getMessage());
         if (!rejection().equals(Optional.of(message))) {
             rejection = Optional.of(reason);
-            LOG.log(System.Logger.Level.WARNING, "can''t follow the keys of {0}, still trying: {1}", prefix, message);
+            LOG.log(System.Logger.Level.WARNING, "cannot watch the prefix {0}, retrying: {1}", prefix, message);
         }
         CompletableFuture.delayedExecutor(MIN_CHECK_SECONDS, TimeUnit.SECONDS, callbacks)
                 .execute(this::reload);
@@ -393,8 +393,8 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Opens a cache that has only the keys that there is room for. While some are left out, it reads the prefix again
-     * from time to time.
+     * Opens a cache that holds only the keys that fit its memory limit. While keys are omitted, the cache reloads the
+     * prefix periodically.
      *
      * @hidden
      */
@@ -458,7 +458,7 @@ public final class PrefixCache implements AutoCloseable {
     /**
      * Waits until the cache contains everything that was written before this call.
      *
-     * @throws CallFailedException if the servers don't answer in time
+     * @throws CallFailedException if the servers don't respond in time
      */
     public PrefixSnapshot sync() {
         return Futures.await(syncAsync());
@@ -471,13 +471,13 @@ public final class PrefixCache implements AutoCloseable {
             return CompletableFuture.failedFuture(rejected.get());
         }
         long requestedAt = System.nanoTime();
-        Watcher asked = watcher;
-        CompletableFuture<Long> synced = asked.syncAsync();
+        Watcher syncing = watcher;
+        CompletableFuture<Long> synced = syncing.syncAsync();
         return Futures.propagateCancellation(
                 synced,
                 synced.thenApply(revision -> setCurrentAt(requestedAt))
-                        .exceptionallyCompose(
-                                failure -> isReplaced(asked) ? syncAsync() : CompletableFuture.failedFuture(failure)));
+                        .exceptionallyCompose(failure ->
+                                isReplaced(syncing) ? syncAsync() : CompletableFuture.failedFuture(failure)));
     }
 
     private synchronized boolean isReplaced(Watcher other) {
@@ -539,7 +539,7 @@ public final class PrefixCache implements AutoCloseable {
         return snapshot;
     }
 
-    /** A watch on etcd doesn't report that nothing has changed, so the cache has to ask regularly. */
+    /** A watch on etcd doesn't report that nothing has changed, so the cache has to poll. */
     private void check() {
         long requestedAt = System.nanoTime();
         if (requestedAt - watcher.confirmedAt().orElse(openedAt) < CallHeaders.MAX_CONFIRMATION_GAP.toNanos()) {

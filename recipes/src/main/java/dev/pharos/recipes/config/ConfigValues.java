@@ -50,7 +50,7 @@ public final class ConfigValues {
         }
     }
 
-    /** Programs share files with Spring applications, whose documents may be for some profiles only. */
+    /** The files are shared with Spring applications, so a document may apply only to some profiles. */
     private static boolean isActive(Map<String, String> document, List<String> profiles) {
         List<String> expressions = document.entrySet().stream()
                 .filter(property -> property.getKey().startsWith(ON_PROFILE))
@@ -59,7 +59,7 @@ public final class ConfigValues {
         return expressions.isEmpty() || expressions.stream().anyMatch(expression -> matches(expression, profiles));
     }
 
-    /** Evaluates such as {@code (eu | us) & !test}, from the innermost parentheses. */
+    /** Evaluates a profile expression such as {@code (eu | us) & !test}, innermost parentheses first. */
     private static boolean matches(String expression, List<String> profiles) {
         String rest = expression;
         for (Matcher group = GROUP.matcher(rest); group.find(); group = GROUP.matcher(rest)) {
@@ -91,7 +91,7 @@ public final class ConfigValues {
     /** Returns a required property. Throws an {@code IllegalArgumentException} if the property is not set. */
     public String getString(String name) {
         return get(name, text -> text)
-                .orElseThrow(() -> new InvalidConfigException(name, "no key sets this property", null));
+                .orElseThrow(() -> new InvalidConfigException(name, "this required property is not set", null));
     }
 
     public String getString(String name, String fallback) {

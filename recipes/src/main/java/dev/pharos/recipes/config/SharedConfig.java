@@ -69,11 +69,11 @@ public final class SharedConfig<T> implements AutoCloseable {
     public static <T> SharedConfig<T> open(
             Client client, String application, ConfigOptions options, Function<ConfigValues, T> binder) {
         if (application.isEmpty()) {
-            throw new IllegalArgumentException("the name of an application must not be empty; use one such as orders");
+            throw new IllegalArgumentException("the application name must not be empty; use a name such as orders");
         }
-        ConfigKeys folder = new ConfigKeys(options.prefix());
+        ConfigKeys keys = new ConfigKeys(options.prefix());
         List<ConfigScope> scopes =
-                ConfigScope.all(folder, List.of(ConfigKeys.SHARED_APPLICATION, application), options.profiles(), ",");
+                ConfigScope.all(keys, List.of(ConfigKeys.SHARED_APPLICATION, application), options.profiles(), ",");
         Function<SortedMap<String, ConfigEntry>, T> bind =
                 files -> bind(binder, new ConfigValues(scopes, options.profiles(), files), files.keySet());
         ConfigFollower follower = new ConfigFollower(
@@ -101,10 +101,10 @@ public final class SharedConfig<T> implements AutoCloseable {
                         public Optional<String> healthProblem() {
                             return options.health().getAsBoolean()
                                     ? Optional.empty()
-                                    : Optional.of("its health check fails");
+                                    : Optional.of("the health check is failing");
                         }
                     },
-                    folder,
+                    keys,
                     application,
                     Duration.ZERO);
             return config;
@@ -116,7 +116,7 @@ public final class SharedConfig<T> implements AutoCloseable {
 
     private static <T> T bind(Function<ConfigValues, T> binder, ConfigValues values, Set<String> keys) {
         try {
-            return Objects.requireNonNull(binder.apply(values), "the binder has returned null");
+            return Objects.requireNonNull(binder.apply(values), "the binder returned null");
         } catch (InvalidConfigException explained) {
             throw explained;
         } catch (RuntimeException failure) {
@@ -133,7 +133,7 @@ public final class SharedConfig<T> implements AutoCloseable {
             try {
                 listener.accept(next);
             } catch (RuntimeException failure) {
-                LOG.log(System.Logger.Level.ERROR, "A listener of the configuration has failed", failure);
+                LOG.log(System.Logger.Level.ERROR, "A configuration listener threw an exception", failure);
             }
         }
     }

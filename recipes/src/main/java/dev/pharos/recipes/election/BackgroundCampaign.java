@@ -34,13 +34,13 @@ final class BackgroundCampaign {
     private final Function<Leadership, CompletableFuture<Void>> work;
     private final BooleanSupplier again;
 
-    /** For failures; each campaign hands it over to the next. */
+    /** The backoff after failures. Only the current campaign uses it. */
     private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
 
-    /** Completes when this is closed and doesn't lead any more; fails when the session has ended. */
+    /** Completes when this object is closed and no longer leads; fails when the session has ended. */
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
-    /** The current campaign, or the next one. Whoever can cancel it ends this. */
+    /** The current campaign, or the next one. The caller that succeeds in cancelling it completes {@link #end}. */
     private CompletableFuture<Leadership> campaign = new CompletableFuture<>();
 
     private boolean active;
@@ -71,7 +71,7 @@ final class BackgroundCampaign {
     boolean start() {
         synchronized (this) {
             if (closing) {
-                throw new IllegalStateException("closed: " + this);
+                throw new IllegalStateException("cannot campaign after close: " + this);
             }
             if (active) {
                 boolean isAccepted = resigning && !restart;
@@ -105,12 +105,12 @@ final class BackgroundCampaign {
             if (failure == null) {
                 lead(leadership);
             } else if (failure instanceof SessionLostException) {
-                LOG.log(Level.WARNING, this + " doesn't campaign any more: " + failure.getMessage());
+                LOG.log(Level.WARNING, this + " has stopped campaigning: " + failure.getMessage());
                 end.completeExceptionally(failure);
             } else if (isClosing()) {
                 end.complete(null);
             } else {
-                LOG.log(Level.WARNING, this + ": the servers refused the campaign; it is retried later", failure);
+                LOG.log(Level.WARNING, this + ": the campaign failed and will be retried", failure);
                 campaignLater(failure);
             }
         });
@@ -134,7 +134,7 @@ final class BackgroundCampaign {
             restart = false;
         }
         if (failure != null) {
-            LOG.log(Level.WARNING, "the work of the leader failed: " + this, failure);
+            LOG.log(Level.WARNING, this + ": the leader's task failed", failure);
         }
         if (isClosing()) {
             end.complete(null);

@@ -118,7 +118,9 @@ public final class Election {
         leadership.ifPresent(unwanted -> detach(unwanted.resignAsync()));
     }
 
-    /** After a timeout, checks that the cluster can be reached: otherwise it isn't known that others lead. */
+    /**
+     * After a timeout, checks that the cluster is reachable. Otherwise it is unknown whether another candidate leads.
+     */
     void requireReachable(Duration time) {
         Optional<SessionLostException> noLease = session.requestFailure();
         if (noLease.isPresent()) {
@@ -267,7 +269,7 @@ public final class Election {
         public void onEnd(CallFailedException reason) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "the servers ended the watch of an election; its observer gets no more leaders",
+                    "the servers cancelled the watch on election " + name + "; its observer receives no more changes",
                     reason);
         }
     }

@@ -64,7 +64,7 @@ public final class LeaderLatch implements AutoCloseable {
     /** The current leadership, or the next one; fails when none follows. */
     private CompletableFuture<Leadership> current = new CompletableFuture<>();
 
-    /** How to end the current leadership; completes when somebody requests it. */
+    /** How to end the current leadership; completes when the application requests the end. */
     private CompletableFuture<Resignation> resignation = new CompletableFuture<>();
 
     private boolean closed;
@@ -111,7 +111,7 @@ public final class LeaderLatch implements AutoCloseable {
      */
     public void start() {
         if (!campaign.start()) {
-            throw new IllegalStateException("already started: " + this);
+            throw new IllegalStateException("the latch is already started: " + this);
         }
     }
 
@@ -272,7 +272,7 @@ public final class LeaderLatch implements AutoCloseable {
             closed = true;
             requested = resignation;
         }
-        failWith(new IllegalStateException("closed: " + this));
+        failWith(new IllegalStateException("the latch is closed: " + this));
         campaign.close();
         requested.complete(Leadership::resignAsync);
         if (callingThread != Thread.currentThread()) {

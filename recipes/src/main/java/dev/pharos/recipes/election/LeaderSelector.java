@@ -71,7 +71,7 @@ public final class LeaderSelector implements AutoCloseable {
     public void start() {
         synchronized (this) {
             if (started) {
-                throw new IllegalStateException("already started; to campaign again, call requeue: " + this);
+                throw new IllegalStateException(this + " is already started; to campaign again, call requeue");
             }
             started = true;
         }
@@ -87,7 +87,7 @@ public final class LeaderSelector implements AutoCloseable {
     public boolean requeue() {
         synchronized (this) {
             if (!started) {
-                throw new IllegalStateException("not started: " + this);
+                throw new IllegalStateException(this + " is not started; call start before requeue");
             }
         }
         return campaign.start();
@@ -186,7 +186,8 @@ public final class LeaderSelector implements AutoCloseable {
             try {
                 listener.takeLeadership(leadership);
             } catch (InterruptedException interruption) {
-                // The leadership was to end, or the listener ended it; the result is the same.
+                // Either the selector interrupted the listener, or the listener stopped itself. Both end the
+                // leadership.
                 return;
             } catch (Exception failure) {
                 throw new CompletionException(failure);

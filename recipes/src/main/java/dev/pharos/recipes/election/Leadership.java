@@ -160,7 +160,7 @@ public final class Leadership implements AutoCloseable {
     }
 
     /**
-     * Resigns, and waits until the next candidate can lead. If the cluster doesn't answer within 5 seconds, the
+     * Resigns, and waits until the next candidate can lead. If the cluster doesn't respond within 5 seconds, the
      * resignation continues in the background. Idempotent.
      */
     public void resign() {
@@ -201,7 +201,8 @@ public final class Leadership implements AutoCloseable {
     /**
      * Deletes the keys of all candidates before the successor in one transaction. The new leader has its own term,
      * greater than that of the old one. The candidates whose keys are deleted notice it and campaign again. Clients
-     * that wouldn't notice have keys of another form; if there is one, nothing is transferred.
+     * that would not notice use a different key format. If such a key is among the predecessors, nothing is
+     * transferred.
      */
     private CompletableFuture<Boolean> deletePredecessors(Candidate successor, GetResult response) {
         List<KeyValue> candidates =

@@ -11,13 +11,13 @@ interface Acquisition {
     /** Completes with empty if others hold the lock at the limit. After a failure or a cancellation nothing is held. */
     CompletableFuture<Optional<QueuePosition>> start(WaitLimit limit);
 
-    /** Asks the cluster who is in the way, for the message after a timeout. */
+    /** Reads the contenders that block the lock, for the message after a timeout. */
     CompletableFuture<String> describeHolders();
 
     /**
      * Acquires a lock by being first in a queue.
      *
-     * @param relation how messages describe the contenders in the way, such as "held by"
+     * @param relation how messages describe the blocking contenders, such as "held by"
      */
     record Queued(ContenderQueue queue, String relation) implements Acquisition {
         @Override
@@ -29,7 +29,7 @@ interface Acquisition {
         public CompletableFuture<String> describeHolders() {
             return queue.contenders()
                     .thenApply(contenders -> contenders.isEmpty()
-                            ? "the lock has been released since; try again"
+                            ? "the lock was released just after the timeout; try again"
                             : relation + " " + HolderDescription.describe(contenders, queue.session()));
         }
     }

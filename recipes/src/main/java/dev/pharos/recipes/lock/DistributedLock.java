@@ -96,7 +96,7 @@ public final class DistributedLock {
             Function<Session, Acquisition> acquisitions,
             Duration safetyMargin) {
         if (identity.name().isEmpty()) {
-            throw new IllegalArgumentException("the name of a lock must not be empty; use one such as locks/report");
+            throw new IllegalArgumentException("the name of a lock must not be empty; use a name such as locks/report");
         }
         this.identity = identity;
         this.type = type;
@@ -292,10 +292,10 @@ public final class DistributedLock {
         private Optional<LockHandle> reenter() {
             Optional<LockHandle> again = awaitUninterruptibly(false);
             if (again.isEmpty()) {
-                throw new IllegalStateException("this thread holds " + identity.name()
-                        + " already and would wait for itself. Release it first, or acquire it both times through"
-                        + " asJdkLock(), which is reentrant. If another thread will close the first handle, acquire"
-                        + " it with acquireAsync");
+                throw new IllegalStateException("this thread already holds " + identity.name()
+                        + " and would deadlock. Release the lock first, or acquire it both times through"
+                        + " asJdkLock(), which is reentrant. If another thread will close the first handle, obtain"
+                        + " that handle with acquireAsync");
             }
             return again;
         }
@@ -323,7 +323,7 @@ public final class DistributedLock {
                 if (holder != null) {
                     HeldLocks.remove(holder, position);
                 }
-                // Those who wait for permits count the committed keys themselves.
+                // Waiters for permits count the committed keys themselves.
                 CompletableFuture<Void> released = mayHandOverEarly && type != LockType.PERMITS
                         ? position.releaseEarly()
                         : position.releaseAndWake();
@@ -346,7 +346,7 @@ public final class DistributedLock {
         private LockNotAcquiredException notAcquired(Duration timeout) {
             String holders = Futures.awaitUninterruptibly(Objects.requireNonNull(acquisition)
                     .describeHolders()
-                    .exceptionally(failure -> "others held it, but their keys could not be read"));
+                    .exceptionally(failure -> "the lock was taken, and its holders could not be read"));
             return new LockNotAcquiredException(
                     notAcquiredWithin(timeout) + " from " + identity.client().endpoints() + ": " + holders);
         }

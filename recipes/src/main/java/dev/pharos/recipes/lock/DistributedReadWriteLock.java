@@ -34,7 +34,7 @@ public final class DistributedReadWriteLock {
         writePrefix = name + "/write/";
         ContenderQueue queue = ContenderQueue.of(session, name);
         Acquisition read = new Acquisition.Queued(
-                queue.waitingFor("write").writing(readPrefix), "a writer holds it or waits for it:");
+                queue.waitingFor("write").writing(readPrefix), "a writer holds the lock or is waiting for it:");
         Acquisition write = new Acquisition.Queued(queue.exclusive().writing(writePrefix, readPrefix), "held by");
         readLock = new DistributedLock(session, name, LockType.READ, same -> read);
         writeLock = new DistributedLock(session, name, LockType.WRITE, same -> write);
@@ -69,7 +69,7 @@ public final class DistributedReadWriteLock {
     /** Asynchronous variant of {@link #downgrade}. Cancelling the future releases the lock. */
     public CompletableFuture<LockHandle> downgradeAsync(LockHandle write) {
         if (!write.key().startsWith(writePrefix)) {
-            throw new IllegalArgumentException("not a handle of this write lock: " + write);
+            throw new IllegalArgumentException(write + " is not a handle of this write lock");
         }
         return write.downgrade();
     }

@@ -89,7 +89,10 @@ public final class DistributedSemaphore {
             throw new IllegalArgumentException("the number of permits must be at least 1, not " + number);
         }
         return new DistributedLock(
-                session, number + " of the permits of " + name, LockType.PERMITS, same -> new Permits(number));
+                session,
+                "semaphore " + name + " (permits: " + number + ")",
+                LockType.PERMITS,
+                same -> new Permits(number));
     }
 
     /** Returns the total number of permits, including the permits that are in use. */
@@ -149,7 +152,7 @@ public final class DistributedSemaphore {
             return queue.waitingFor("claims")
                     .contenders()
                     .thenApply(claims -> claims.isEmpty()
-                            ? "no permits are held now; check that the semaphore has enough, and try again"
+                            ? "no permits are held now; check that the semaphore has enough permits, and try again"
                             : claims.stream()
                                             .mapToLong(DistributedSemaphore::permitsOf)
                                             .sum()
@@ -165,7 +168,8 @@ public final class DistributedSemaphore {
         try {
             return Integer.parseInt(end < 0 ? value : value.substring(0, end));
         } catch (NumberFormatException wrong) {
-            throw new IllegalStateException("not a number of permits in " + pair.key() + ": " + value, wrong);
+            throw new IllegalStateException(
+                    "the key " + pair.key() + " does not contain a number of permits: " + value, wrong);
         }
     }
 
@@ -229,8 +233,8 @@ public final class DistributedSemaphore {
                     .mapToLong(DistributedSemaphore::permitsOf)
                     .sum();
             if (response.get(0).first().isEmpty()) {
-                result.completeExceptionally(new SessionLostException(
-                        "somebody deleted the request while it was waiting for permits: " + position.key()));
+                result.completeExceptionally(new SessionLostException("another client deleted the key " + position.key()
+                        + " while this caller was waiting for permits"));
             } else if (total.isEmpty()) {
                 Put first = Put.of(limitKey, Integer.toString(initialPermits));
                 commit(Txn.when(Compare.absent(limitKey)).then(first), done -> checkPermits());

@@ -9,7 +9,8 @@ import java.time.ZoneOffset;
 import java.util.List;
 
 /**
- * Describes the holders and waiters of a lock for humans, in the values of keys and in messages. No program reads it.
+ * Describes the holders and waiters of a lock for humans, in the values of keys and in messages. The text is never
+ * parsed.
  */
 final class HolderDescription {
     private static final String PROCESS = "pid " + ProcessHandle.current().pid() + " on " + host();
@@ -38,7 +39,7 @@ final class HolderDescription {
     }
 
     /**
-     * Describes the first contender in the way, the number of those after it, and how to end it if it hangs.
+     * Describes the first blocking contender, the number of contenders behind it, and how to remove it.
      *
      * @param contenders their keys, in order; at least one
      */
@@ -52,12 +53,13 @@ final class HolderDescription {
                         + (first.value().isEmpty() ? "" : " (" + first.value().toUtf8() + ")")
                         + (others == 0 ? "" : ", with " + others + " more in the queue");
         if (first.lease() == 0) {
-            return "the key " + first.key() + details + "; if it is not needed, delete it with: etcdctl del " + key;
+            return "the key " + first.key() + details + "; if the key is obsolete, delete it with: etcdctl del " + key;
         } else if (own.hasLease(first.lease())) {
             return "another caller that uses the same session" + details;
         }
         String session = Long.toHexString(first.lease());
-        return "session " + session + details + "; if it hangs, end it with: etcdctl lease revoke " + session;
+        return "session " + session + details + "; if the holder hangs, revoke its lease with: etcdctl lease revoke "
+                + session;
     }
 
     /** The two keys of a writer end with the same name. */
@@ -70,7 +72,7 @@ final class HolderDescription {
         try {
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException unknown) {
-            return "an unnamed host";
+            return "an unknown host";
         }
     }
 }

@@ -53,13 +53,13 @@ public final class LockHandle implements AutoCloseable {
     private @Nullable CompletableFuture<Void> released;
 
     @GuardedBy("this")
-    private long unansweredWrites;
+    private long unconfirmedWrites;
 
     /** While this is set, a write may fail because the downgrade has deleted the key, which is not a loss. */
     @GuardedBy("this")
     private boolean isDowngrading;
 
-    /** Whether somebody else may have built a write from the guard. */
+    /** Whether the application may have built a write from the guard. */
     @GuardedBy("this")
     private boolean isGuardShared;
 
@@ -119,7 +119,7 @@ public final class LockHandle implements AutoCloseable {
     /** Closes this handle without a release, and returns one for the same position that depends on another key. */
     private synchronized LockHandle convertTo(String otherKey) {
         if (isClosed) {
-            throw new IllegalStateException("the lock was released");
+            throw new IllegalStateException("cannot downgrade " + key + ", because the lock was released");
         }
         isClosed = true;
         released = CompletableFuture.completedFuture(null);
@@ -212,8 +212,8 @@ public final class LockHandle implements AutoCloseable {
 
     private void requireReleasable() {
         if (belongsToJdkLock) {
-            throw new IllegalStateException(
-                    "only unlock may release " + key + ", because it is a JDK lock; use commit");
+            throw new IllegalStateException("cannot release " + key
+                    + " through its handle, because it is a JDK lock; call commit and then unlock");
         }
     }
 
@@ -234,7 +234,7 @@ public final class LockHandle implements AutoCloseable {
         if (isClosed) {
             throw new LockLostException("nothing was written, because the lock was released: " + key);
         }
-        unansweredWrites++;
+        unconfirmedWrites++;
         return Txn.when(position.guard(key)).then(txn);
     }
 
@@ -254,7 +254,7 @@ public final class LockHandle implements AutoCloseable {
     private TxnResult unwrap(TxnResult result) {
         boolean expectsKey;
         synchronized (this) {
-            unansweredWrites--;
+            unconfirmedWrites--;
             expectsKey = !isClosed && !isDowngrading;
         }
         if (!result.succeeded()) {
@@ -336,7 +336,7 @@ public final class LockHandle implements AutoCloseable {
     private synchronized CompletableFuture<Void> release() {
         if (released == null) {
             isClosed = true;
-            released = release.start(unansweredWrites == 0 && !isGuardShared);
+            released = release.start(unconfirmedWrites == 0 && !isGuardShared);
         }
         return released.copy();
     }

@@ -117,7 +117,7 @@ public final class ReentrantDistributedLock implements Lock {
         if (hold == null) {
             return false;
         } else if (isUpgrade()) {
-            throw new IllegalStateException("this thread holds the read lock, and would wait for itself to get "
+            throw new IllegalStateException("this thread holds the read lock and would deadlock if it acquired "
                     + lock.description() + "; unlock the read lock first");
         } else if (!hold.handle.isHeld()) {
             throw lostException();
@@ -158,7 +158,7 @@ public final class ReentrantDistributedLock implements Lock {
         if (hold.exclusive == 0 && hold.shared == 0) {
             HOLDS.get().remove(key);
             hold.handle.close();
-            wasHeld &= !hold.handle.position().wasTakenAway();
+            wasHeld &= !hold.handle.position().wasDeletedByOthers();
         } else if (wasHeld && !isShared && hold.exclusive == 0) {
             downgrade(hold);
         }
@@ -177,7 +177,7 @@ public final class ReentrantDistributedLock implements Lock {
 
     private LockLostException lostException() {
         return new LockLostException("the lock " + lock.description()
-                + " was lost while this thread held it, so another holder may have worked at the same time");
+                + " was lost while this thread held it, so another holder may have run concurrently");
     }
 
     private Hold requireHold() {
@@ -233,7 +233,7 @@ public final class ReentrantDistributedLock implements Lock {
     /** Always throws {@link UnsupportedOperationException}. */
     @Override
     public Condition newCondition() {
-        throw new UnsupportedOperationException("a distributed lock has no conditions");
+        throw new UnsupportedOperationException("a distributed lock does not support conditions");
     }
 
     @Override

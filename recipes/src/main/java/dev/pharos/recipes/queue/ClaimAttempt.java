@@ -70,12 +70,13 @@ final class ClaimAttempt {
     /**
      * What a server has claimed.
      *
-     * @param hasNewItem whether an item has come while it waited; without that or a claim, {@link #start} must look
+     * @param hasNewItem whether an item arrived while the server waited. If there is neither a new item nor a
+     *     claim, the caller must read the queue and call {@link #start}
      */
-    record Answer(List<ClaimedItem> claims, boolean hasNewItem) {}
+    record ServerClaims(List<ClaimedItem> claims, boolean hasNewItem) {}
 
     /** Lets a Pharos server choose the items, or wait for one. After an unknown outcome, call {@link #cancel}. */
-    CompletableFuture<Answer> askServer(int count, long waitMillis) {
+    CompletableFuture<ServerClaims> claimOnServer(int count, long waitMillis) {
         ClaimRequest.Builder request = ClaimRequest.newBuilder()
                 .setName(ByteString.copyFromUtf8(keys.name()))
                 .setCount(count)
@@ -87,7 +88,7 @@ final class ClaimAttempt {
                         lease.id(),
                         revision -> context.client()
                                 .claim(request.setFenceRevision(revision).build()))
-                .thenApply(response -> new Answer(claimed(response), response.getAskAgain()));
+                .thenApply(response -> new ServerClaims(claimed(response), response.getAskAgain()));
     }
 
     private List<ClaimedItem> claimed(ClaimResponse response) {

@@ -8,6 +8,6 @@ public final class ClaimLostException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     ClaimLostException(String item) {
-        super("this consumer doesn't hold the item any more: " + item);
+        super("this consumer no longer has the claim on item " + item);
     }
 }

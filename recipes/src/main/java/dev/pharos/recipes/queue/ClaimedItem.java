@@ -44,7 +44,7 @@ public final class ClaimedItem implements AutoCloseable {
 
     private volatile boolean ended;
 
-    /** Completes with true when the time is over, and with false to stop it: a cancellation would cost an exception. */
+    /** Completes with true on expiry, and with false to stop the timer, because cancelling would cost an exception. */
     private final AtomicReference<CompletableFuture<Boolean>> timeout =
             new AtomicReference<>(new CompletableFuture<>());
 
@@ -162,7 +162,7 @@ public final class ClaimedItem implements AutoCloseable {
             throw new IllegalArgumentException("the delay must not be negative: " + time);
         }
         long due = System.currentTimeMillis() + time.toMillis();
-        return releaseWith(Delete.key(keys.itemKey(id)), put(keys.delayedPrefix(id, due)));
+        return releaseWith(Delete.key(keys.itemKey(id)), put(keys.delayedKey(id, due)));
     }
 
     /**
@@ -181,7 +181,7 @@ public final class ClaimedItem implements AutoCloseable {
             return releaseWith(
                     Delete.key(keys.itemKey(id)),
                     Delete.key(keys.attemptsKey(id)),
-                    put(keys.deadPrefix(id)),
+                    put(keys.deadKey(id)),
                     Put.of(keys.reasonKey(id), reason));
         }
         int doublings = (int) Math.min(attempts - 1, MAX_DOUBLINGS);
@@ -189,10 +189,10 @@ public final class ClaimedItem implements AutoCloseable {
     }
 
     /**
-     * Releases an item that no consumer has seen. If this was its first attempt, that doesn't count. A later one does,
-     * because the number is the version of a key, and can't be lowered.
+     * Releases an item that no consumer has seen. A first attempt is not counted. A later attempt is counted, because
+     * the count is the version of a key, which cannot be decremented.
      */
-    CompletableFuture<Void> takeBack() {
+    CompletableFuture<Void> releaseUndelivered() {
         return attempts == 1 ? releaseWith(Delete.key(keys.attemptsKey(id))) : releaseWith();
     }
 

@@ -69,7 +69,7 @@ public final class DeadLetterQueue {
     }
 
     private boolean remove(DeadLetter letter, Operation... operations) {
-        Bytes key = Bytes.fromUtf8(keys.deadPrefix(letter.id()));
+        Bytes key = Bytes.fromUtf8(keys.deadKey(letter.id()));
         Txn removal = Txn.when(Compare.modRevision(key, Operator.EQUAL, letter.revision()))
                 .then(Delete.key(key), Delete.key(keys.reasonKey(letter.id())))
                 .then(operations);

@@ -60,7 +60,7 @@ final class ItemDispatcher {
 
     private static final long AFTER_REJECTION_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** About what an item takes besides its value. */
+    /** The approximate size of an item without its value. */
     private static final long KEY_BYTES = 80;
 
     private static final long RETRY_DELAY_MILLIS = 200;
@@ -71,11 +71,11 @@ final class ItemDispatcher {
     private final QueueStorage storage;
     private final QueueWatcher watcher;
     private final Executor thread;
-    private final Deque<TakeRequest> requests = new ArrayDeque<>();
+    private final Deque<PollRequest> requests = new ArrayDeque<>();
     private final List<CompletableFuture<Void>> awaitingSettlement = new ArrayList<>();
 
     /** Completes when the items are released that were claimed for calls that had ended by then. */
-    private CompletableFuture<?> takenBack = NOTHING;
+    private CompletableFuture<?> undeliveredReleases = NOTHING;
 
     private boolean running;
     private long lastValueBytes;
@@ -106,7 +106,7 @@ final class ItemDispatcher {
      * @param deadline in terms of {@link System#nanoTime}; the queue is read at least once
      */
     CompletableFuture<Optional<ClaimedItem>> poll(long deadline) {
-        TakeRequest request = new TakeRequest(deadline, new CompletableFuture<>());
+        PollRequest request = new PollRequest(deadline, new CompletableFuture<>());
         whenDone(request.served(), (claim, failure) -> wake());
         thread.execute(() -> {
             requests.add(request);
@@ -137,7 +137,7 @@ final class ItemDispatcher {
     /** Called while no claim is under way. */
     private void settle() {
         for (CompletableFuture<Void> settled : awaitingSettlement) {
-            whenDone(takenBack, (released, failure) -> settled.complete(null));
+            whenDone(undeliveredReleases, (released, failure) -> settled.complete(null));
         }
         awaitingSettlement.clear();
     }
@@ -146,10 +146,10 @@ final class ItemDispatcher {
         wakeUp.complete(true);
     }
 
-    /** @param expectsItems otherwise this is only the periodic look of an idle process */
+    /** @param expectsItems otherwise this is only the periodic check of an idle process */
     private void readQueue(boolean expectsItems) {
         settle();
-        requests.removeIf(TakeRequest::isServed);
+        requests.removeIf(PollRequest::isServed);
         if (requests.isEmpty()) {
             watcher.stop();
             running = false;
@@ -161,14 +161,14 @@ final class ItemDispatcher {
             then(context.session().tryLeaseAsync(), granted -> readQueue(expectsItems));
         } else if (unknownClaim != null) {
             handleFailure(unknownClaim);
-        } else if (expectsItems && mayAskServer()) {
-            then(lease, this::askServer);
+        } else if (expectsItems && mayClaimOnServer()) {
+            then(lease, this::claimOnServer);
         } else {
             then(lease, this::readAndClaim);
         }
     }
 
-    private boolean mayAskServer() {
+    private boolean mayClaimOnServer() {
         // The server would give a whole burst of items to the first of the idle processes.
         boolean mustShare = watcher.isWaiting() && requests.size() > 1;
         return !mustShare
@@ -181,28 +181,28 @@ final class ItemDispatcher {
         return Math.min(requests.size(), MAX_CLAIMS);
     }
 
-    private void askServer(KeepAliveLease lease) {
+    private void claimOnServer(KeepAliveLease lease) {
         long waitMillis = watcher.isWaiting() ? 0 : Math.max(0, Math.min(SERVER_WAIT_MILLIS, millisToFirstDeadline()));
         ClaimAttempt attempt = new ClaimAttempt(context, lease);
-        CompletableFuture<Runnable> next = attempt.askServer(wantedFromServer(), waitMillis)
-                .handle((answer, failure) -> failure == null
-                        ? () -> onAnswer(answer, lease)
+        CompletableFuture<Runnable> next = attempt.claimOnServer(wantedFromServer(), waitMillis)
+                .handle((response, failure) -> failure == null
+                        ? () -> onServerClaims(response, lease)
                         : () -> onServerFailed(attempt, SessionLostException.causeOf(failure)));
         then(next, Runnable::run);
     }
 
-    private void onAnswer(ClaimAttempt.Answer answer, KeepAliveLease lease) {
-        requests.removeIf(TakeRequest::isServed);
-        if (!answer.claims().isEmpty()) {
-            deliver(answer.claims());
-        } else if (answer.hasNewItem() || requests.isEmpty()) {
+    private void onServerClaims(ClaimAttempt.ServerClaims response, KeepAliveLease lease) {
+        requests.removeIf(PollRequest::isServed);
+        if (!response.claims().isEmpty()) {
+            deliver(response.claims());
+        } else if (response.hasNewItem() || requests.isEmpty()) {
             readQueue(true);
         } else {
             readAndClaim(lease);
         }
     }
 
-    /** What the server refuses, the ordinary requests do, or they say what is wrong. */
+    /** If the server rejects the claim RPC, ordinary requests take over. They either succeed or report the cause. */
     private void onServerFailed(ClaimAttempt attempt, Throwable reason) {
         if (reason instanceof CallOutcomeUnknownException) {
             unknownClaim = reason;
@@ -223,10 +223,10 @@ final class ItemDispatcher {
     }
 
     private void readAndClaim(KeepAliveLease lease) {
-        List<TakeRequest> pending = List.copyOf(requests);
+        List<PollRequest> pending = List.copyOf(requests);
         then(storage.readClaimable(Math.min(MAX_READ, MAX_CHOICES * pending.size())), items -> {
             if (items.free().isEmpty()) {
-                pending.forEach(TakeRequest::expireIfLate);
+                pending.forEach(PollRequest::expireIfLate);
                 await(items);
             } else {
                 claim(items, lease, pending);
@@ -236,7 +236,7 @@ final class ItemDispatcher {
 
     private long millisToFirstDeadline() {
         long millis = Long.MAX_VALUE;
-        for (TakeRequest request : requests) {
+        for (PollRequest request : requests) {
             millis = Math.min(millis, request.millisLeft());
         }
         return millis;
@@ -253,7 +253,7 @@ final class ItemDispatcher {
         then(wakeUp.completeOnTimeout(false, millis, TimeUnit.MILLISECONDS), this::readQueue);
     }
 
-    private void claim(ClaimableItems items, KeepAliveLease lease, List<TakeRequest> pending) {
+    private void claim(ClaimableItems items, KeepAliveLease lease, List<PollRequest> pending) {
         int wanted = Math.min(Math.min(pending.size(), items.share(watcher.isWaiting())), MAX_CLAIMS);
         then(new ClaimAttempt(context, lease).start(items.free(), wanted, choices), claims -> {
             choices = claims.size() == wanted ? Math.max(1, choices - 1) : Math.min(MAX_CHOICES, 2 * choices);
@@ -271,7 +271,7 @@ final class ItemDispatcher {
         lastValueBytes = item.value().length();
         if (item.isOverMaxAttempts()) {
             detach(item.failAsync(
-                    "the maximum number of attempts was exceeded: each consumer lost its claim before it was done"));
+                    "the maximum number of attempts was exceeded; the last claim ended without an acknowledgement"));
             return;
         }
         while (!requests.isEmpty()) {
@@ -279,7 +279,8 @@ final class ItemDispatcher {
                 return;
             }
         }
-        takenBack = CompletableFuture.allOf(item.takeBack(), takenBack.isDone() ? NOTHING : takenBack);
+        undeliveredReleases = CompletableFuture.allOf(
+                item.releaseUndelivered(), undeliveredReleases.isDone() ? NOTHING : undeliveredReleases);
     }
 
     private <A> void then(CompletableFuture<A> step, Consumer<A> next) {
@@ -305,7 +306,7 @@ final class ItemDispatcher {
      *
      * @param deadline in terms of {@link System#nanoTime}
      */
-    private record TakeRequest(long deadline, CompletableFuture<Optional<ClaimedItem>> served) {
+    private record PollRequest(long deadline, CompletableFuture<Optional<ClaimedItem>> served) {
 
         long millisLeft() {
             return TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
@@ -336,7 +337,7 @@ final class ItemDispatcher {
         private @Nullable CompletableFuture<QueuePosition> position;
         private @Nullable Watcher watcher;
 
-        /** Whether the servers have ended the watch. */
+        /** Whether the servers have cancelled the watch. */
         private volatile boolean watchEnded;
 
         /**

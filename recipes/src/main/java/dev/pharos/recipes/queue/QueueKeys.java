@@ -34,7 +34,7 @@ record QueueKeys(String name) {
         return HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     }
 
-    /** Unlike a format, this has the same digits in every locale. */
+    /** Unlike {@code String.format}, this produces the same digits in every locale. */
     private static String padded(long number, int digits) {
         String text = Long.toString(number);
         return "0".repeat(Math.max(0, digits - text.length())) + text;
@@ -75,7 +75,7 @@ record QueueKeys(String name) {
     }
 
     /** @param due in milliseconds since 1970 */
-    String delayedPrefix(String id, long due) {
+    String delayedKey(String id, long due) {
         return delayedPrefix() + padded(Math.min(due, MAX_DUE), 14) + "." + id;
     }
 
@@ -97,7 +97,7 @@ record QueueKeys(String name) {
         return name + "/d/";
     }
 
-    String deadPrefix(String id) {
+    String deadKey(String id) {
         return deadPrefix() + id;
     }
 

@@ -38,7 +38,7 @@ final class QueueStorage {
         this.keys = context.keys();
     }
 
-    /** Reads the claimable items, at most so many, after making due ones available. */
+    /** Makes due items available, and then reads up to {@code max} claimable items. */
     CompletableFuture<ClaimableItems> readClaimable(int max) {
         Txn request = Txn.of(
                 Get.prefix(keys.claimsPrefix()).keysOnly(),

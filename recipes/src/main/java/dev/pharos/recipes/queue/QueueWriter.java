@@ -186,7 +186,7 @@ final class QueueWriter {
 
     private Put put(QueueItem item, String id) {
         long due = System.currentTimeMillis() + item.delay().toMillis();
-        String key = item.delay().isZero() ? keys.itemKey(id) : keys.delayedPrefix(id, due);
+        String key = item.delay().isZero() ? keys.itemKey(id) : keys.delayedKey(id, due);
         return Put.of(Bytes.fromUtf8(key), item.value());
     }
 
@@ -251,9 +251,7 @@ final class QueueWriter {
             return new ProducerMarker(key, lease, newRevision, sentAt);
         }
 
-        /**
-         * Whether few items can have been added since the last write. A condition on them makes the server read all.
-         */
+        /** Whether few items can have been added since the last write. A condition on those items scans them all. */
         boolean isRecent() {
             return revision != 0 && System.nanoTime() - sentAt < RECENT_NANOS;
         }

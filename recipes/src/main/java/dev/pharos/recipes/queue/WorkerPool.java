@@ -57,7 +57,8 @@ public final class WorkerPool implements AutoCloseable {
     @Override
     public void close() {
         if (workers.stream().anyMatch(worker -> Thread.currentThread().equals(worker.handling))) {
-            throw new IllegalStateException("a handler would wait for itself if it closed its pool; use closeAsync");
+            throw new IllegalStateException(
+                    "a handler would deadlock if it called close on its own pool; use closeAsync");
         }
         Futures.await(closeAsync().exceptionally(lost -> null));
     }
@@ -106,7 +107,7 @@ public final class WorkerPool implements AutoCloseable {
             } else {
                 LOG.log(
                         hasFailed ? Level.DEBUG : Level.WARNING,
-                        "no item can be taken from the queue now; the worker tries again each second",
+                        "cannot claim an item from " + queue + "; the worker retries every second",
                         failure);
                 hasFailed = true;
                 CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS, thread)

@@ -87,7 +87,7 @@ public final class PersistentKey implements AutoCloseable {
     /** Whether a write, or the backoff after one, is under way. */
     private boolean writing;
 
-    /** Why the servers have refused the last write. */
+    /** Why the servers rejected the last write. */
     private Optional<String> writeRejection = Optional.empty();
 
     private volatile Runnable rejectionListener = () -> {};
@@ -162,7 +162,7 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /**
-     * Starts to keep the key, for a caller that knows another place for the fence key that its user may write.
+     * Starts maintaining the key, with an alternative prefix for the fence key that the user may write.
      *
      * @hidden
      */
@@ -179,7 +179,7 @@ public final class PersistentKey implements AutoCloseable {
     /** Changes the value in the background. If updates arrive in quick succession, all but the last may be skipped. */
     public synchronized void update(Bytes newValue) {
         if (state == PersistentKeyState.CLOSED) {
-            throw new IllegalStateException("the key is closed");
+            throw new IllegalStateException("cannot update the key " + tracker.key + ", because it is closed");
         }
         value = newValue;
         rewrite(PersistentKeyState.PENDING);
@@ -211,7 +211,7 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /**
-     * Sets what runs, on a callback thread, when {@link #rejection} may have changed.
+     * Sets a listener that runs on a callback thread when {@link #rejection} may have changed.
      *
      * @hidden
      */
@@ -229,11 +229,11 @@ public final class PersistentKey implements AutoCloseable {
             if (rejection.isPresent()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "the cluster refuses {0}; still trying: {1}",
+                        "the cluster rejected the write of {0}, retrying: {1}",
                         tracker.key.toUtf8(),
                         rejection.get());
             } else if (failure == null) {
-                LOG.log(System.Logger.Level.INFO, "the cluster accepts {0} again", tracker.key.toUtf8());
+                LOG.log(System.Logger.Level.INFO, "the cluster accepts writes of {0} again", tracker.key.toUtf8());
             }
             callbacks.execute(() -> rejectionListener.run());
         }
@@ -463,14 +463,14 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /**
-     * Tells this program's writes of one key from those of others, by their leases: the response to a write may be
-     * lost, and an old lease may still exist while a new one is in use. Not thread-safe.
+     * Distinguishes this process's writes of one key from those of other clients by their leases, because the response
+     * to a write may be lost, and an old lease may still exist while a new one is in use. Not thread-safe.
      */
     private static final class OwnWriteTracker {
         private final Bytes key;
 
         /**
-         * The leases with which this program may have written the key: all that were used since the last confirmed
+         * The leases with which this process may have written the key: every lease used since the last confirmed
          * write.
          */
         private final Set<Long> leases = new TreeSet<>();
@@ -484,7 +484,7 @@ public final class PersistentKey implements AutoCloseable {
         /** The lease of the last confirmed write. */
         private long writtenWith;
 
-        /** The revision of the last known deletion, or write by somebody else. */
+        /** The revision of the last known deletion, or write by another client. */
         private long overwrittenAt;
 
         /** @throws IllegalArgumentException if the key is empty */
@@ -496,7 +496,7 @@ public final class PersistentKey implements AutoCloseable {
             this.takesOver = takesOver;
         }
 
-        /** Writes the key, unless somebody else owns it. */
+        /** Writes the key, unless another client owns it. */
         Function<Compare[], Txn> put(Bytes value, long lease) {
             leases.add(lease);
             Put put = Put.of(key, value).withLease(lease);
@@ -507,7 +507,7 @@ public final class PersistentKey implements AutoCloseable {
             return fence -> Txn.when(Compare.absent(key)).then(put).otherwise(ifBoundTo(own, fence, put));
         }
 
-        /** Deletes the key if this program owns it. */
+        /** Deletes the key if this process owns it. */
         Function<Compare[], Txn> delete() {
             List<Long> own = List.copyOf(leases);
             return fence -> ifBoundTo(own, fence, Delete.key(key));
@@ -553,12 +553,12 @@ public final class PersistentKey implements AutoCloseable {
             overwrittenAt = 0;
         }
 
-        /** Whether no later deletion, or write by somebody else, is known. */
+        /** Whether no later deletion, or write by another client, is known. */
         boolean isNewerThanForeignWrites(long revision) {
             return revision > overwrittenAt;
         }
 
-        /** Records a deletion, or a write by somebody else. Returns whether it came after the last confirmed write. */
+        /** Records a deletion, or a write by another client. Returns whether it came after the last confirmed write. */
         boolean recordForeignWrite(long revision) {
             overwrittenAt = Math.max(overwrittenAt, revision);
             return revision > writtenAt;

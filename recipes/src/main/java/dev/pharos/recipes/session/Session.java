@@ -63,12 +63,12 @@ public final class Session implements AutoCloseable {
     private final WriteFence.Context fences;
     private final List<SessionListener> listeners = new ArrayList<>();
 
-    /** For lease requests that fail; each request hands it over to the next. */
+    /** The backoff after failed lease requests. Only the current request uses it. */
     private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
 
     private CompletableFuture<KeepAliveLease> lease = new CompletableFuture<>();
 
-    /** Set when the listeners are told. The future completes a moment later, outside the monitor. */
+    /** Set when the listeners are notified. The future completes a moment later, outside the monitor. */
     private @Nullable KeepAliveLease held;
 
     /** The lease request in flight, or the last one. */
@@ -79,12 +79,12 @@ public final class Session implements AutoCloseable {
 
     private boolean closed;
 
-    /** A lost lease that may still exist and is to be renewed again; 0 for none. Handed over like the backoff. */
+    /** A lost lease that may still exist and is to be renewed again; 0 for none. Used only by the current request. */
     private long resumable;
 
     /**
-     * Whether the lease may have a key that nothing would delete: a closed one, which a restored cluster could have
-     * again, or one from a write that could not be fenced.
+     * Whether the lease may have a key that nothing would delete: a closed key that a restored cluster could contain
+     * again, or a key from a write that could not be fenced.
      */
     private volatile boolean isUnsafeToResume;
 
@@ -180,7 +180,8 @@ public final class Session implements AutoCloseable {
         }
         return requestFailure != null
                 ? requestFailure.rethrown()
-                : new SessionLostException("the session has no lease yet; it was requested from " + client.endpoints());
+                : new SessionLostException(
+                        "the session has no lease yet; waiting for a response from " + client.endpoints());
     }
 
     /** Returns the failure of the last lease request, if that failure is why the session currently has no lease. */
@@ -262,7 +263,7 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Like {@link #addListener(SessionListener)}, but doesn't call the listener for a lease that it knows.
+     * Like {@link #addListener(SessionListener)}, but doesn't call the listener for the given lease.
      *
      * @hidden
      */
@@ -321,7 +322,10 @@ public final class Session implements AutoCloseable {
         SessionLostException reason =
                 new SessionLostException("the session has no lease: " + cause.getMessage(), cause);
         if (isRejection(reason) && rejection().isEmpty()) {
-            LOG.log(System.Logger.Level.WARNING, "the cluster refuses a lease; still trying: {0}", cause.getMessage());
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the cluster rejected a lease request, retrying: {0}",
+                    cause.getMessage());
         }
         CompletableFuture<KeepAliveLease> failed;
         synchronized (this) {
@@ -336,7 +340,7 @@ public final class Session implements AutoCloseable {
         return failure.getCause() instanceof CallFailedException call && call.isRejection();
     }
 
-    /** Returns the servers' reason if they have refused the last request for a lease. */
+    /** Returns the servers' reason if they rejected the last lease request. */
     Optional<String> rejection() {
         return requestFailure()
                 .filter(Session::isRejection)
@@ -403,7 +407,7 @@ public final class Session implements AutoCloseable {
             lease = recovering
                     ? new CompletableFuture<>()
                     : endedWith("its lease was lost: " + reason.description()
-                            + "; open another session, or use Session.openRecovering, which gets a new lease");
+                            + "; open a new session, or use Session.openRecovering, which replaces a lost lease");
             request = new CompletableFuture<>();
             notifyListeners(listener -> listener.onLeaseLost(lostLease, reason));
             if (!recovering) {

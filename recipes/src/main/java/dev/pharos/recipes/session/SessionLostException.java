@@ -18,8 +18,8 @@ public final class SessionLostException extends RuntimeException {
     }
 
     /**
-     * Returns the cause of a failed future, for callers that work under a session's lease: if the servers don't know
-     * the lease, it is lost.
+     * Returns the cause of a failed future, for callers that work under a session's lease: a "lease not found" error
+     * becomes a lost session.
      *
      * @hidden
      */
@@ -27,7 +27,7 @@ public final class SessionLostException extends RuntimeException {
     public static Throwable causeOf(Throwable failure) {
         Throwable cause = CompletionCause.of(failure);
         boolean isLeaseLost = cause instanceof CallFailedException call && call.is(EtcdError.LEASE_NOT_FOUND);
-        return isLeaseLost ? new SessionLostException("the session's lease doesn't exist any more", cause) : cause;
+        return isLeaseLost ? new SessionLostException("the session's lease no longer exists", cause) : cause;
     }
 
     /**

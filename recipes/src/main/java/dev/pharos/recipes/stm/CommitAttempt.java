@@ -73,7 +73,7 @@ final class CommitAttempt {
             try {
                 return Futures.await(send(txn.and(turn.conditions(writes.keySet()))));
             } catch (CallFailedException failure) {
-                // A transaction that has no room for more conditions ignores the turns of others.
+                // A transaction that would exceed the operation limit ignores the turns of others.
                 if (!failure.is(EtcdError.TOO_MANY_OPERATIONS)) {
                     throw failure;
                 }

@@ -5,6 +5,6 @@ public final class GuardFailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     GuardFailedException() {
-        super("nothing was written, because a guard condition does not hold: a lock or leadership is lost");
+        super("nothing was written, because a guard condition is false; the lock or leadership may have been lost");
     }
 }

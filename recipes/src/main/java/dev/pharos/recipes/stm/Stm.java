@@ -149,7 +149,7 @@ public final class Stm {
             if (conflict.isEmpty()) {
                 return result;
             }
-            // If no key was written, another transaction has its turn, and this one will soon line up behind it.
+            // If no key was written, another transaction has its turn, and this one will soon queue behind it.
             boolean isWaiting = conflict.get().written().isEmpty() && attempt <= FairTurn.ATTEMPTS_WITHOUT_TURN;
             if (!isWaiting && ++losses == maxAttempts) {
                 throw new WriteConflictException(conflict.get().written(), losses);

@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The active consumer of a group: consumes from the group's offset on, as long as it holds the first position in the
  * queue of members, and stores the offset. One write is in flight at a time; the next one has whatever offset is the
- * newest then. If somebody else sets the offset or takes the position, it stops, so that the offset is read again.
- * Thread-safe.
+ * newest then. If another client sets the offset or takes the position, the consumer stops, so that the offset is read
+ * again. Thread-safe.
  */
 final class ActiveConsumer {
     private final TopicStorage storage;
@@ -86,7 +86,7 @@ final class ActiveConsumer {
     }
 
     /**
-     * Watches for offsets that were set by hand. The watch also reports this consumer's own writes, which don't count.
+     * Watches for offsets that were set manually. The watch also reports this consumer's own writes, which don't count.
      */
     private void watch(long first) {
         Watcher watcher = storage.client().watchAsync(WatchOptions.key(key).fromRevision(first), batch -> {

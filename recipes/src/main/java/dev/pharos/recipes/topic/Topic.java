@@ -326,8 +326,8 @@ public final class Topic {
     }
 
     /**
-     * A member of a consumer group. The members wait in a queue, and the first one consumes. When it loses that
-     * position against its will, it enters the queue again.
+     * A member of a consumer group. The members wait in a queue, and the first one consumes. A member that loses that
+     * position enters the queue again.
      */
     private final class GroupMember implements Subscription {
         private static final long RETRY_DELAY_MILLIS = 500;
@@ -392,7 +392,7 @@ public final class Topic {
     }
 
     /**
-     * The segments, message counts and group offsets of a topic, from which follows whether to rotate segments.
+     * The segments, message counts and group offsets of a topic, which determine whether to rotate segments.
      *
      * @param segments at least one, oldest first
      * @param groupOffsets the offset of each consumer group

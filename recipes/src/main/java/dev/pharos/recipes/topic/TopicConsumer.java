@@ -49,7 +49,7 @@ final class TopicConsumer {
     private final TopicPageReader reader;
     private final Executor thread;
 
-    /** The offset of the last delivered message; belongs to whoever reads or watches. */
+    /** The offset of the last delivered message; owned by the current read or watch. */
     private volatile long offset;
 
     private volatile boolean stopped;
@@ -62,7 +62,7 @@ final class TopicConsumer {
      * Creates a consumer, which does nothing before {@link #start}.
      *
      * @param onDelivered called with the offset up to which everything was delivered
-     * @param onRejected called with the reason if the servers refuse
+     * @param onRejected called with the reason if the servers reject a request
      */
     TopicConsumer(
             TopicStorage storage, TopicListener listener, LongConsumer onDelivered, Consumer<Throwable> onRejected) {
@@ -146,7 +146,11 @@ final class TopicConsumer {
             }
             return true;
         } catch (Exception failure) {
-            LOG.log(Level.WARNING, "the listener of a topic failed; the same message is delivered again", failure);
+            LOG.log(
+                    Level.WARNING,
+                    "a listener of topic " + storage.keys().name()
+                            + " threw an exception; the message will be redelivered",
+                    failure);
             return false;
         } finally {
             done.complete(null);
@@ -285,7 +289,7 @@ final class TopicConsumer {
             return new TopicMessage(pair.modRevision(), pair.value());
         }
 
-        /** Continues with the last segment that isn't younger than the offset, or with the oldest one. */
+        /** Continues with the last segment that was created at or before the offset, or with the oldest one. */
         private CompletableFuture<Page> findSegment(long offset) {
             return storage.kv().get(storage.allSegments()).thenCompose(response -> {
                 List<Segment> all = storage.segments(response);

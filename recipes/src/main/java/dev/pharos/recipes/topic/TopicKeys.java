@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** The keys of a topic. */
 record TopicKeys(String name) {
-    private static final String SET_BY_HAND = " moved";
+    private static final String MANUAL_SUFFIX = " moved";
 
     TopicKeys {
         if (name.isEmpty() || name.endsWith("/")) {
@@ -48,8 +48,8 @@ record TopicKeys(String name) {
     }
 
     /**
-     * The offset of each consumer group: that of its last delivered message, followed by {@value #SET_BY_HAND} if it
-     * was set by hand.
+     * The offset of each consumer group: that of its last delivered message, followed by {@value #MANUAL_SUFFIX} if it
+     * was set manually.
      */
     String groupsPrefix() {
         return name + "/g/";
@@ -64,11 +64,11 @@ record TopicKeys(String name) {
     }
 
     static Bytes manualOffset(long offset) {
-        return Bytes.fromUtf8(offset + SET_BY_HAND);
+        return Bytes.fromUtf8(offset + MANUAL_SUFFIX);
     }
 
     static boolean isManual(KeyValue pair) {
-        return pair.value().toUtf8().endsWith(SET_BY_HAND);
+        return pair.value().toUtf8().endsWith(MANUAL_SUFFIX);
     }
 
     static long offset(KeyValue pair) {

@@ -25,7 +25,8 @@ public record TopicRetention(Duration maxAgeConsumed, Duration maxAge, long maxM
 
     public TopicRetention {
         if (maxAgeConsumed.isNegative() || maxAge.isNegative() || maxMessages < 1) {
-            throw new IllegalArgumentException("the ages must not be negative, and maxMessages must be at least 1");
+            throw new IllegalArgumentException(
+                    "maxAgeConsumed and maxAge must not be negative, and maxMessages must be at least 1");
         }
     }
 

@@ -27,8 +27,8 @@ record TopicStorage(Client client, TopicKeys keys) {
     /**
      * A segment of the topic.
      *
-     * @param revision the create revision: all messages in this segment are younger, and none is younger than the next
-     *     segment
+     * @param revision the create revision: all messages in this segment have later revisions, and none is later
+     *     than the start of the next segment
      */
     record Segment(long number, long revision, Instant startedAt) {}
 

@@ -122,7 +122,7 @@ final class SharedConfigTest extends OwnServerTestBase {
                     .isInstanceOf(CallFailedException.class);
             try (SharedConfig<Shipping> config = open(hasty)) {
                 assertThat(config.get().days()).isOne();
-                assertThat(config.problem().orElseThrow()).contains("the cluster can't be read");
+                assertThat(config.problem().orElseThrow()).contains("the cluster cannot be read");
                 cluster.member(0).start();
                 Await.until(() -> config.get().days() == 2 && config.problem().isEmpty());
             }

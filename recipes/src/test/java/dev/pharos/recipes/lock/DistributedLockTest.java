@@ -151,7 +151,7 @@ final class DistributedLockTest extends SharedServerTestBase {
         DistributedLock same = DistributedLock.of(session, "lock");
         assertThatThrownBy(() -> same.acquire(LONG))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("this thread holds lock already", "asJdkLock");
+                .hasMessageContainingAll("this thread already holds lock", "asJdkLock");
         assertThatThrownBy(() -> lock.asJdkLock().lock()).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(
                         DistributedReadWriteLock.of(session, "lock").asJdkLock().writeLock()::lock)

@@ -57,8 +57,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the configuration of one program: offers it each change as a whole, keeps the last one that it has accepted
- * on disk, tries changes as a canary, and reports if somebody asks.
+ * Watches the configuration of one application. The follower offers each change atomically, saves the last accepted
+ * configuration on disk, applies canary changes, and reports its status on request.
  *
  * <p>The starting thread calls {@link #load}, and then {@link #start} hands the state to the follower's own thread.
  */
@@ -66,20 +66,20 @@ public final class ConfigFollower implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ConfigFollower.class.getName());
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** The program whose configuration this is. */
+    /** The application that uses the configuration. */
     public interface Program {
-        /** Uses these files from now on, or throws and goes on with the former ones. */
+        /** Uses these files from now on, or throws and continues with the previous files. */
         void apply(SortedMap<String, ConfigEntry> files);
 
-        /** Returns why the program isn't healthy. */
+        /** Returns the reason if the application is unhealthy. */
         Optional<String> healthProblem();
 
-        /** Returns what else its operator should know about its configuration. */
+        /** Returns additional information about the configuration for the operator. */
         default String remark() {
             return "";
         }
 
-        /** Returns the name of this instance, for people. */
+        /** Returns a human-readable name of this instance. */
         default String instance() {
             String process = "pid " + ProcessHandle.current().pid();
             try {
@@ -106,12 +106,12 @@ public final class ConfigFollower implements AutoCloseable {
     private volatile SortedMap<String, ConfigEntry> inUse = new TreeMap<>();
     private volatile String problem = "";
 
-    /** What is in use apart from a trial, and the last revision at which it was the cluster's. */
+    /** The files in use outside a canary trial, and the last revision at which they matched the cluster. */
     private SortedMap<String, ConfigEntry> stable = new TreeMap<>();
 
     private long stableRevision;
 
-    /** A change is offered once: each attempt may disturb the program. */
+    /** The last rejected change. It is not offered again, because each attempt may disrupt the application. */
     private Optional<Map<String, Bytes>> rejected = Optional.empty();
 
     private Optional<LastGoodCopy> copy = Optional.empty();
@@ -124,14 +124,15 @@ public final class ConfigFollower implements AutoCloseable {
     }
 
     /**
-     * Returns where a program keeps its last good copy.
+     * Returns the path of an application's last good copy.
      *
-     * @param folder by default, one in the user's home, in which the names also tell the clusters apart
-     * @param variant whatever else makes its configuration another one
+     * @param directory by default under the user's home directory, where file names also depend on the endpoints
+     * @param variant any other input that distinguishes this configuration from others
      */
-    public static Path copyFile(Optional<Path> folder, String application, List<?> endpoints, Object variant) {
-        String identity = variant + (folder.isPresent() ? "" : " " + endpoints);
-        return folder.orElse(Path.of(System.getProperty("user.home"), ".pharos", "config"))
+    public static Path copyFile(Optional<Path> directory, String application, List<?> endpoints, Object variant) {
+        String identity = variant + (directory.isPresent() ? "" : " " + endpoints);
+        return directory
+                .orElse(Path.of(System.getProperty("user.home"), ".pharos", "config"))
                 .resolve(application.replaceAll("[^\\w.-]", "_") + "-"
                         + ConfigEntry.hash(Bytes.fromUtf8(identity)).substring(0, 8) + ".json");
     }
@@ -149,12 +150,12 @@ public final class ConfigFollower implements AutoCloseable {
         return executor;
     }
 
-    /** Returns the files that the program uses, by their keys. */
+    /** Returns the files that the application uses, by their keys. */
     public SortedMap<String, ConfigEntry> files() {
         return inUse;
     }
 
-    /** Returns why the program doesn't use the cluster's configuration. */
+    /** Returns why the application doesn't use the cluster's configuration. */
     public Optional<String> problem() {
         return Optional.of(problem).filter(text -> !text.isEmpty());
     }
@@ -163,10 +164,10 @@ public final class ConfigFollower implements AutoCloseable {
      * Adds the files of some scopes: those of the cluster, or else those of the last good copy. The scopes are followed
      * even if this fails.
      *
-     * @param timeout for how long to try again while servers neither answer nor refuse the connection
-     * @param check throws an {@link InvalidConfigException} for files that the program can't use
-     * @param warnings is told if the copy is used, and why
-     * @throws CallFailedException if the cluster refuses, or can't be reached and there is no copy
+     * @param timeout how long to retry while servers neither respond nor refuse the connection
+     * @param check throws an {@link InvalidConfigException} for files that the application can't use
+     * @param warnings receives a message with the reason if the copy is used
+     * @throws CallFailedException if the cluster rejects the read, or is unreachable and there is no copy
      */
     public void load(
             List<ConfigScope> added,
@@ -195,14 +196,14 @@ public final class ConfigFollower implements AutoCloseable {
                 throw failure;
             }
             problem = describe(failure);
-            warnings.accept("Starting with the last good configuration, of "
-                    + fallback.get().time() + " in " + copyFile.orElseThrow() + ", because " + problem);
+            warnings.accept("Starting with the last good configuration (saved at "
+                    + fallback.get().time() + " in " + copyFile.orElseThrow() + "), because " + problem);
             add(select(added, fallback.get().files()), fallback.get().revision());
         }
     }
 
     /**
-     * Makes the next start use the last good copy, because this one couldn't bind what it has loaded.
+     * Makes the next start use the last good copy, because this start could not bind the loaded files.
      *
      * @param wouldHelp whether the files of the copy would have helped
      */
@@ -213,7 +214,7 @@ public final class ConfigFollower implements AutoCloseable {
     private Optional<LastGoodCopy> loadCopy(Consumer<String> warnings) {
         try {
             Optional<LastGoodCopy> kept = copyFile.isEmpty() ? Optional.empty() : LastGoodCopy.load(copyFile.get());
-            // A refusal counts for one start: a new release may need the very change that the old one has refused.
+            // A rejection applies to one start only: a new release may need the change that the old release rejected.
             kept.filter(found -> !found.rejected().isEmpty()).ifPresent(found -> save(found.rejecting(found.files())));
             return kept;
         } catch (IOException unreadable) {
@@ -222,7 +223,7 @@ public final class ConfigFollower implements AutoCloseable {
         }
     }
 
-    /** What a program can't bind, it notices too late during a start to turn to the copy. */
+    /** During a start, an application detects a binding failure too late to fall back to the copy. */
     private static void requireNotRejected(LastGoodCopy kept, List<ConfigScope> added, Map<String, ConfigEntry> files) {
         List<String> keys = kept.rejected().keySet().stream()
                 .filter(key -> ConfigScope.contain(added, key))
@@ -231,7 +232,8 @@ public final class ConfigFollower implements AutoCloseable {
                 && keys.stream()
                         .allMatch(key -> ConfigEntry.hash(files, key)
                                 .equals(kept.rejected().get(key)))) {
-            throw new InvalidConfigException(String.join(", ", keys), "this was refused before the restart", null);
+            throw new InvalidConfigException(
+                    String.join(", ", keys), "this change was rejected before the restart", null);
         }
     }
 
@@ -261,11 +263,11 @@ public final class ConfigFollower implements AutoCloseable {
             try {
                 return readConsistently(of);
             } catch (CallFailedException failure) {
-                // A cold JVM with little processor time can't be told from a silent server.
-                boolean isUnanswered = failure.isTimeout()
+                // A cold JVM with little CPU time is indistinguishable from an unresponsive server.
+                boolean hadNoResponse = failure.isTimeout()
                         && (failure.endpointFailures().isEmpty()
                                 || failure.endpointFailures().has(Cause.NO_RESPONSE));
-                if (!isUnanswered || System.nanoTime() - deadline > 0) {
+                if (!hadNoResponse || System.nanoTime() - deadline > 0) {
                     throw failure;
                 }
             }
@@ -273,8 +275,8 @@ public final class ConfigFollower implements AutoCloseable {
     }
 
     /**
-     * Each name has a watch of its own, so one transaction may arrive in parts. The watches agree if none has changed
-     * while all were brought up to date.
+     * Each name has a watch of its own, so one transaction may arrive in parts. The caches are consistent if none of
+     * them changed while all of them were synced.
      */
     private View readConsistently(Collection<ConfigScope> of) {
         View before = view(of);
@@ -332,13 +334,13 @@ public final class ConfigFollower implements AutoCloseable {
     }
 
     /**
-     * Offers changes to the program from now on.
+     * Starts offering changes to the application.
      *
      * @param application under which the reports are written
      * @param delay for how long changes are batched
      */
-    public void start(Program program, ConfigKeys folder, String application, Duration delay) {
-        ConfigReporter reports = new ConfigReporter(client, folder.reports(application) + id, program);
+    public void start(Program program, ConfigKeys configKeys, String application, Duration delay) {
+        ConfigReporter reports = new ConfigReporter(client, configKeys.reports(application) + id, program);
         reporter = reports;
         onUpdate = () -> schedule(program, reports, delay);
         schedule(program, reports, Duration.ZERO);
@@ -375,12 +377,12 @@ public final class ConfigFollower implements AutoCloseable {
         }
     }
 
-    /** Returns false if it must be tried again. */
+    /** Returns false if the call must be retried. */
     private boolean offerAndReport(
             Consumer<SortedMap<String, ConfigEntry>> program,
             BiConsumer<Map<String, ConfigQuestion>, ConfigReport.State> reports) {
         if (!caches.values().stream().allMatch(PrefixCache::isReady)) {
-            // The last watch tells its listener just before it is ready.
+            // The last cache calls its listener just before it becomes ready.
             return caches.values().stream().anyMatch(cache -> cache.snapshot().revision() == 0);
         }
         try {
@@ -420,7 +422,7 @@ public final class ConfigFollower implements AutoCloseable {
             rejected = Optional.of(contents);
             isSaved &= !trial.isEmpty();
             if (trial.isEmpty() && !ConfigEntry.values(stable).equals(ConfigEntry.values(inUse))) {
-                offer(stable, " to end its trial", program);
+                offer(stable, " to end the canary trial", program);
             }
         }
         if (contents.equals(ConfigEntry.values(inUse))) {
@@ -445,15 +447,15 @@ public final class ConfigFollower implements AutoCloseable {
         try {
             program.accept(files);
             inUse = files;
-            LOG.log(INFO, "Applied a change of the configuration{0}: {1}", how, String.join(", ", changed));
+            LOG.log(INFO, "Applied a configuration change{0}: {1}", how, String.join(", ", changed));
             return true;
         } catch (Throwable failure) {
-            // Also errors of linkage, which would otherwise end up in a future that nobody reads.
+            // Includes linkage errors, which would otherwise be lost in a future that is never read.
             boolean isExplained = failure instanceof InvalidConfigException;
             problem = isExplained ? String.valueOf(failure.getMessage()) : String.join(", ", changed) + ": " + failure;
             LOG.log(
                     ERROR,
-                    "Refused a change of the configuration, and kept all values. " + problem,
+                    "Rejected a configuration change and kept the previous values. " + problem,
                     isExplained ? null : failure);
             return false;
         }
@@ -468,7 +470,7 @@ public final class ConfigFollower implements AutoCloseable {
                             Instant.now().truncatedTo(ChronoUnit.SECONDS),
                             Map.of())
                     .rejecting(wanted));
-            // An optional import may have started with nothing, which is not good.
+            // An optional import may have started without any configuration, which must not be saved as good.
             copy.filter(kept -> kept.revision() > 0).ifPresent(this::save);
             isSaved = true;
         }
@@ -482,7 +484,8 @@ public final class ConfigFollower implements AutoCloseable {
         } catch (IOException unwritable) {
             LOG.log(
                     WARNING,
-                    "Cannot keep the configuration for a start during an outage; choose another cache folder: {0}",
+                    "Cannot save the last good configuration, which is needed to start during an outage;"
+                            + " set a writable cache directory: {0}",
                     unwritable.toString());
         }
     }
@@ -490,15 +493,15 @@ public final class ConfigFollower implements AutoCloseable {
     private void setProblem(String newProblem) {
         if (!newProblem.equals(problem) && rejected.isEmpty()) {
             problem = newProblem;
-            LOG.log(WARNING, "Keeping the configuration as it is, because {0}", newProblem);
+            LOG.log(WARNING, "Keeping the current configuration, because {0}", newProblem);
         }
     }
 
     private static String describe(RuntimeException failure) {
         return failure instanceof CallFailedException call
-                ? "the cluster can't be read: "
+                ? "the cluster cannot be read: "
                         + (call.endpointFailures().isEmpty() ? call.getMessage() : call.endpointFailures())
-                : "that of the cluster is invalid: " + failure.getMessage();
+                : "the configuration in the cluster is invalid: " + failure.getMessage();
     }
 
     @Override
@@ -509,11 +512,11 @@ public final class ConfigFollower implements AutoCloseable {
     }
 
     /**
-     * The configuration that a program has last accepted, as it is kept on disk.
+     * The configuration that an application last accepted, as it is kept on disk.
      *
      * @param scopes the prefixes of the single keys of its scopes
-     * @param revision the last one at which it was the cluster's
-     * @param rejected the hashes of the keys of a later change that the program has refused; empty for a deletion
+     * @param revision the last revision at which the files matched the cluster
+     * @param rejected the hashes of the keys of a later change that the application rejected; empty for a deletion
      */
     private record LastGoodCopy(
             List<String> scopes,
@@ -525,7 +528,7 @@ public final class ConfigFollower implements AutoCloseable {
             return wanted.stream().map(ConfigScope::singles).allMatch(scopes::contains);
         }
 
-        /** Returns the same copy, which notes how some other files differ from it. */
+        /** Returns this copy with the differences of the given files recorded as rejected. */
         LastGoodCopy rejecting(Map<String, ConfigEntry> others) {
             Map<String, String> hashes = new TreeMap<>();
             ConfigVersion.differences(ConfigEntry.values(files), ConfigEntry.values(others))
@@ -589,7 +592,7 @@ public final class ConfigFollower implements AutoCloseable {
             } catch (NoSuchFileException missing) {
                 return Optional.empty();
             } catch (RuntimeException malformed) {
-                throw new IOException("it is damaged", malformed);
+                throw new IOException("the file is corrupt", malformed);
             }
         }
     }

@@ -21,15 +21,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the report of an instance while somebody asks for it. It has a thread of its own, so that a health check that
- * hangs doesn't keep a change from being taken back.
+ * Publishes the status report of an instance while a client requests it. The reporter has its own thread, so that a
+ * hanging health check cannot block the rollback of a change.
  */
 final class ConfigReporter implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ConfigReporter.class.getName());
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final long HEALTH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The number of volunteers doubles this often during their time, which suits a fleet of 16,000. */
+    /** The number of volunteers doubles this many times in the volunteer period, which suits 16,000 instances. */
     private static final int DOUBLINGS = 14;
 
     private record Asked(Map<String, ConfigQuestion> questions, ConfigReport.State state) {}
@@ -101,8 +101,8 @@ final class ConfigReporter implements AutoCloseable {
     }
 
     /**
-     * Few answer early, and the question is withdrawn when there are enough: so a large fleet writes as little as a
-     * small one (Nonnenmacher and Biersack, "Scalable feedback for large groups").
+     * Few instances respond early, and the question is withdrawn once enough have responded. A large fleet therefore
+     * writes as little as a small fleet (Nonnenmacher and Biersack, "Scalable feedback for large groups").
      */
     private static long volunteerDelayNanos() {
         double share = 1 + Math.log(1 - ThreadLocalRandom.current().nextDouble()) / Math.log(2) / DOUBLINGS;
@@ -136,7 +136,7 @@ final class ConfigReporter implements AutoCloseable {
         try {
             return program.healthProblem();
         } catch (RuntimeException failure) {
-            return Optional.of("its health check has failed: " + failure);
+            return Optional.of("the health check threw an exception: " + failure);
         }
     }
 

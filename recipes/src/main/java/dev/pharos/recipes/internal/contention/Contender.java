@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 
 /**
  * Enters a {@link ContenderQueue} and waits until it is first, or until its {@link WaitLimit} is reached. At most one
- * step is under way at a time; each hands the fields over to the next. When the future is completed, by anybody, no
+ * step is under way at a time; each hands the fields over to the next. Once the future is completed or cancelled, no
  * further step follows.
  */
 final class Contender {
@@ -32,7 +32,7 @@ final class Contender {
     private final WaitLimit limit;
     private final CompletableFuture<Optional<QueuePosition>> result;
 
-    /** For watches of the predecessor that the servers ended. */
+    /** The backoff after the servers cancel a watch on the predecessor. */
     private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
 
     Contender(
@@ -52,12 +52,12 @@ final class Contender {
     }
 
     /**
-     * Writes the keys, and counts the predecessors in the same transaction; without a server that waits for it, the
-     * contender also reads the last one. If an earlier attempt has written the keys, they are found again. A contender
-     * that gives up deletes its keys only after the write has ended, because a write in flight could be applied after
-     * the deletion.
+     * Writes the keys, and counts the predecessors in the same transaction. If the server cannot wait on the
+     * contender's behalf, the contender also reads the last predecessor. If an earlier attempt has written the keys,
+     * they are found again. A contender that gives up deletes its keys only after the write has ended, because a write
+     * in flight could be applied after the deletion.
      *
-     * @param onlyIfEmpty for a contender that will not wait; its keys would only be in the way of others
+     * @param onlyIfEmpty for a contender that will not wait; its keys would only block others
      */
     private void enter(String value, boolean onlyIfEmpty, Consumer<SessionLostException> onLeaseLost) {
         Txn entry = Txn.when(Compare.absent(position.key()))
@@ -163,8 +163,8 @@ final class Contender {
         then(position.commitWithRetries(request, this::mayRetry), response -> {
             Optional<KeyValue> predecessor = queue.lastContender(response.get(1));
             if (!isOwnKey(response.get(0))) {
-                fail(new SessionLostException(
-                        "another client deleted the key while it was waiting in the queue: " + position.key()));
+                fail(new SessionLostException("another client deleted the key " + position.key()
+                        + " while this caller was waiting in the queue"));
             } else if (predecessor.isEmpty() && response.get(1).hasMore()) {
                 checkPosition(queue.getAllInReverse());
             } else if (predecessor.isEmpty() || (isLastCheck && queue.isAdvisory())) {
@@ -183,7 +183,7 @@ final class Contender {
                 .isPresent();
     }
 
-    /** A Pharos server waits for the contender. If that fails, the contender finds out why, and waits by itself. */
+    /** Waits on a Pharos server. If that call fails, the contender reads the queue and waits with a watch. */
     private void awaitTurn() {
         CompletableFuture<?> turn = queue.awaitTurn(position.key(), position.revision());
         cancelAtTheEnd(turn);

@@ -41,8 +41,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *     +-----------------------+--cancelled, failed, session lost--&gt; deletes its key --&gt; gone
  * </pre>
  *
- * <p>Create revisions only grow, so nobody can get ahead of a contender that is first. A key that is left behind would
- * block everybody, so keys are bound to the session's lease, written through a {@link WriteFence}, and deleted with
+ * <p>Create revisions only grow, so no other contender can overtake the first. A key that is left behind would block
+ * all contenders, so keys are bound to the session's lease, written through a {@link WriteFence}, and deleted with
  * retries. A waiting contender uses no thread; only {@link WaitLimit} blocks.
  *
  * <p>Immutable and thread-safe.
@@ -79,12 +79,12 @@ public final class ContenderQueue {
             throw new IllegalArgumentException("the name must not be empty");
         }
         // A fence key under the name itself would block etcd's own clients.
-        String besideQueue = name + ".fence/";
+        String siblingPrefix = name + ".fence/";
         return new ContenderQueue(
                 session,
                 new QueueMembership(Bytes.fromUtf8(name), DIRECT_KEYS),
                 List.of(name + "/"),
-                List.of(WriteFence.SHARED_PREFIX, besideQueue),
+                List.of(WriteFence.SHARED_PREFIX, siblingPrefix),
                 false);
     }
 

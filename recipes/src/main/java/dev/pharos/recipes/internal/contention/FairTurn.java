@@ -20,11 +20,12 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives an optimistic update that keeps losing its turn (ADR 44). One step is under way at a time.
+ * Prevents starvation by giving a turn to an optimistic update that conflicts repeatedly (ADR 44). One step is under
+ * way at a time.
  *
  * <p>Each key has a queue of turns, which is normally empty. A write of these recipes has the
- * {@linkplain #conditions condition} that the queue is empty. An update that has lost several times enters the queues
- * of its keys, so all others fail from then on, and line up behind it.
+ * {@linkplain #conditions condition} that the queue is empty. An update that has conflicted several times enters the
+ * queues of its keys, so all other updates fail from then on, and queue behind it.
  *
  * <p>A turn only decides who wins. The update keeps its own conditions, so it stays correct if the turn is lost, cannot
  * be taken, or is ignored by another client.
@@ -36,7 +37,7 @@ public final class FairTurn {
      */
     public static final int ATTEMPTS_WITHOUT_TURN = 10;
 
-    /** How long a program that dies during its turn holds up the others. */
+    /** How long a process that crashes during its turn blocks other updates. */
     private static final Duration TTL = Duration.ofSeconds(5);
 
     /** After this time, an update continues as if it had its turn. */
@@ -67,7 +68,7 @@ public final class FairTurn {
         return RetryingCommitter.SHARED_PREFIX + "turn/" + Long.toHexString(checksum.getValue());
     }
 
-    /** Returns the conditions for a write of these keys: nobody else has the turn or waits for it. */
+    /** Returns the conditions for a write of these keys: no other update has the turn or waits for it. */
     public Compare[] conditions(Collection<Bytes> keys) {
         return keys.stream()
                 .filter(key -> !queues.contains(queueOf(key)))
@@ -89,7 +90,7 @@ public final class FairTurn {
         Session own = session == null ? Session.openRecovering(client, TTL) : session;
         session = own;
         long deadline = System.nanoTime() + MAX_WAIT.toNanos();
-        // If the user may have no more leases, the update continues without a turn.
+        // If the user's lease quota is exhausted, the update continues without a turn.
         CompletableFuture<?> taken = leaveQueues().thenCompose(left -> own.tryLeaseAsync());
         for (String queue : queues) {
             taken = taken.thenCompose(earlier -> ContenderQueue.of(own, queue)

@@ -13,13 +13,13 @@ import dev.pharos.client.watch.Watcher;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Waits for the first watch event that matches a condition, and then ends the watch. */
+/** Waits for the first watch event that matches a condition, and then closes the watch. */
 public final class FirstMatchingEvent {
     private FirstMatchingEvent() {}
 
     /**
      * Completes at the first matching event, or when events may have been missed; so read the current state afterwards.
-     * Fails if the servers end the watch. Cancelling the future ends the watch.
+     * Fails if the servers cancel the watch. Cancelling the future closes the watch.
      */
     public static CompletableFuture<Void> await(Client client, WatchOptions options, Predicate<WatchEvent> condition) {
         CompletableFuture<Void> result = new CompletableFuture<>();

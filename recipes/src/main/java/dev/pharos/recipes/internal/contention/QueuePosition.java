@@ -40,7 +40,7 @@ import java.util.function.Supplier;
  * The position of one contender in a {@link ContenderQueue}: its keys, from before they are written until they are
  * certainly deleted, and the lease that they are bound to.
  *
- * <p>Other packages get a position when it is the first, and hold it until it is released or lost. A program that
+ * <p>Other packages get a position when it is the first, and hold it until it is released or lost. A process that
  * continues after the loss isn't stopped, so guard its writes with {@link #guard}. Thread-safe.
  */
 public final class QueuePosition implements SessionListener {
@@ -157,8 +157,8 @@ public final class QueuePosition implements SessionListener {
     }
 
     /**
-     * How long the lease certainly lives; zero also after the session was closed. Until then no later contender can be
-     * first, unless somebody deletes the key by hand.
+     * Returns the minimum remaining time of the lease, or zero after the session was closed. During that time no later
+     * contender can be first, unless the key is deleted manually.
      */
     public Duration remaining() {
         return session.state() == LeaseState.LOST ? Duration.ZERO : lease.remaining();
@@ -174,8 +174,8 @@ public final class QueuePosition implements SessionListener {
 
     /** The exception for callers that wait for a key whose lease is lost. */
     public SessionLostException lossException() {
-        String next = session.isEnded() ? "; open another session" : "; try again";
-        return new SessionLostException("lost " + key() + " with its lease: " + reason + next);
+        String next = session.isEnded() ? "; open a new session" : "; retry the operation";
+        return new SessionLostException("the key " + key() + " was lost with its lease: " + reason + next);
     }
 
     /**
@@ -212,8 +212,8 @@ public final class QueuePosition implements SessionListener {
 
     /**
      * Deletes the keys, so that the next contender is first. Completes when that is certain, by a response or by the
-     * end of the lease, and retries until then. Fails if the servers refuse. Idempotent. Must not be called while a
-     * write of the keys is in flight.
+     * end of the lease, and retries until then. Fails if the servers reject the deletion. Idempotent. Must not be
+     * called while a write of the keys is in flight.
      */
     public CompletableFuture<Void> release() {
         return client().dispatcher().dispatch(releaseAndWake());
@@ -225,8 +225,8 @@ public final class QueuePosition implements SessionListener {
     }
 
     /**
-     * Releases the position of a caller that gives up, so that its next attempt doesn't find its own keys in the way.
-     * Never fails; if the cluster doesn't answer within seconds, the release continues in the background.
+     * Releases the position of a caller that gives up, so that its next attempt isn't blocked by its own keys. Never
+     * fails. If the cluster doesn't respond within 5 seconds, the release continues in the background.
      */
     public CompletableFuture<Void> leave() {
         CompletableFuture<Void> left = releaseAndWake().exceptionally(rejected -> null);
@@ -234,15 +234,15 @@ public final class QueuePosition implements SessionListener {
     }
 
     /**
-     * Like {@link #releaseAndWake}, but a member of Pharos lets the next contender be first before the deletion is
-     * committed. No write with the {@link #guard} may be unanswered or be sent afterwards, because the guard holds
+     * Like {@link #releaseAndWake}, but a Pharos member lets the next contender be first before the deletion is
+     * committed. No write with the {@link #guard} may be in flight or be sent afterwards, because the guard holds
      * until the commit.
      */
     public CompletableFuture<Void> releaseEarly() {
         return releaseBy(() -> client().hasOwnCalls() ? announceAndDelete() : delete());
     }
 
-    /** Takes note that a transaction has deleted the keys, so that a release needs no request. */
+    /** Records that a transaction has deleted the keys, so that a release needs no request. */
     public synchronized void onDeleted() {
         releasing = true;
         subscription.close();
@@ -271,13 +271,13 @@ public final class QueuePosition implements SessionListener {
     }
 
     /** Whether a release has found that the keys were deleted, or their lease revoked, by another client. */
-    public boolean wasTakenAway() {
+    public boolean wasDeletedByOthers() {
         return wasMissing;
     }
 
     /**
-     * Completes with whether there was a key. An unanswered write is settled first, because it could bring the keys
-     * back and block all other contenders.
+     * Completes with whether there was a key. A write with an unknown outcome is settled first, because it could
+     * recreate the keys and block all other contenders.
      */
     private CompletableFuture<Boolean> delete() {
         AsyncKv kv = client().kv().async();
@@ -288,7 +288,9 @@ public final class QueuePosition implements SessionListener {
                                 .thenApply(all -> all.results().stream().anyMatch(QueuePosition::hasDeleted)));
     }
 
-    /** The ordinary deletion follows if an older member does not know the call, or if one of the keys is missing. */
+    /**
+     * The ordinary deletion follows if an older member does not implement the RPC, or if one of the keys is missing.
+     */
     private CompletableFuture<Boolean> announceAndDelete() {
         return client().release(keys, revision)
                 .exceptionallyCompose(

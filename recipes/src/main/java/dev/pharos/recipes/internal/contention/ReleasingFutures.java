@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Maps futures whose results must be released, such as locks, if no caller takes them any more. Without
- * this, a result would be lost if the future completes at the moment when it is cancelled.
+ * Maps futures whose results must be released, such as locks, if no caller is waiting for them. Without this, a result
+ * would leak if the future completes at the moment when it is cancelled.
  */
 public final class ReleasingFutures {
     private ReleasingFutures() {}

@@ -16,8 +16,8 @@ import java.util.function.Function;
 
 /**
  * Tells an operation when to stop waiting for other contenders. It never interrupts a request to the cluster, which has
- * the client's call timeout. When the limit is reached, the operation asks the cluster once more, so its result is the
- * cluster's answer or an exception, however short the timeout was. Thread-safe.
+ * the client's call timeout. When the limit is reached, the operation queries the cluster once more, so its result is
+ * the cluster's response or an exception, however short the timeout was. Thread-safe.
  */
 public final class WaitLimit {
     private final CompletableFuture<Void> reached = new CompletableFuture<>();
@@ -104,7 +104,7 @@ public final class WaitLimit {
 
     /**
      * Whether a thread waits for the result. No code of the application follows the operation then, so it may complete
-     * on the network thread, which saves a hand-over.
+     * on the network thread, which saves a thread switch.
      */
     boolean isBlocking() {
         return isBlocking;

@@ -16,7 +16,7 @@ public final class RetryBackoff {
     /** The number of retries without a delay after a conflict. */
     private static final int IMMEDIATE_RETRIES = 3;
 
-    /** A failure skips the shorter delays, so that a server in trouble isn't called again at once. */
+    /** A failure skips the shorter delays, so that a failing server isn't called again at once. */
     private static final Duration DELAY_AFTER_FAILURE = Duration.ofMillis(32);
 
     private static final Duration INITIAL_DELAY = Duration.ofMillis(2);
@@ -41,7 +41,7 @@ public final class RetryBackoff {
 
     /**
      * Completes when the next attempt after a failure may start. For transient failures the delay is at most a second,
-     * so that a cluster is used again soon after it is back. Other failures last until somebody fixes the cause.
+     * so that a cluster is used again soon after it is back. Other failures last until an operator fixes the cause.
      */
     public CompletableFuture<Void> after(Throwable failure) {
         immediateRetriesLeft = 0;

@@ -56,11 +56,11 @@ public final class RetryingCall<A> {
             Client client, BooleanSupplier mayRetry, Supplier<CompletableFuture<A>> request) {
         RetryingCall<A> retryingCall = new RetryingCall<>(client, mayRetry, request);
         whenDone(retryingCall.result, (value, failure) -> retryingCall.attempt.cancel(false));
-        retryingCall.ask();
+        retryingCall.send();
         return retryingCall.result;
     }
 
-    private void ask() {
+    private void send() {
         if (result.isDone()) {
             return;
         }
@@ -82,14 +82,14 @@ public final class RetryingCall<A> {
         ambiguous |= cause instanceof CallOutcomeUnknownException;
         if (cause instanceof CallFailedException call && call.isTransient() && mayRetry.getAsBoolean()) {
             detach(backoff.after(call)
-                    .thenRunAsync(this::ask, client.dispatcher().serialExecutor()));
+                    .thenRunAsync(this::send, client.dispatcher().serialExecutor()));
         } else {
             result.completeExceptionally(ambiguous ? toUnknownOutcome(cause) : cause);
         }
     }
 
     /**
-     * Turns a refusal into an unknown outcome. A refusal says that nothing was applied, which may be wrong for an
+     * Turns a rejection into an unknown outcome. A rejection means that nothing was applied, which may be wrong for an
      * earlier attempt that got no response.
      */
     static Throwable toUnknownOutcome(Throwable last) {
@@ -98,7 +98,7 @@ public final class RetryingCall<A> {
                 : last;
     }
 
-    /** The failure of a call whose outcome can't be found out any more. */
+    /** The failure of a call whose outcome can no longer be determined. */
     public static CallFailedException unknownOutcome(String circumstances) {
         return CallFailedException.of(
                 Status.UNKNOWN.withDescription("a response was lost, " + circumstances), Outcome.UNKNOWN);

@@ -67,7 +67,7 @@ public final class RetryingCommitter {
      * results of the single operations.
      *
      * @param txn its else branch must only read
-     * @param since a revision that the store had before; a later one leaves less history to search
+     * @param since a past revision of the store. A more recent revision leaves less history to search
      */
     public CompletableFuture<TxnResult> commitExactlyOnce(Txn txn, long since) {
         IdempotencyToken token = IdempotencyToken.create(since);
@@ -84,10 +84,10 @@ public final class RetryingCommitter {
     }
 
     /**
-     * Lets a member of Pharos add a number to a counter, exactly once or not at all.
+     * Adds a number to a counter on a Pharos member, exactly once or not at all.
      *
      * @param turnPrefix nothing is added while a key has this prefix
-     * @param since a revision that the store had before
+     * @param since a past revision of the store
      */
     public CompletableFuture<AddResponse> addExactlyOnce(Bytes key, long addend, Bytes turnPrefix, long since) {
         IdempotencyToken token = IdempotencyToken.create(since);
@@ -194,7 +194,7 @@ public final class RetryingCommitter {
         /**
          * Prepares the commit.
          *
-         * @param request sends the write. With a token, it must include that, and must go through the fence
+         * @param request sends the write. If there is a token, the write must include it and must use the fence
          * @param resultAt returns the result of a write that was applied at a revision, but whose response was lost
          */
         NonIdempotentCommit(

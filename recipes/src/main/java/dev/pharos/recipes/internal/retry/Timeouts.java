@@ -20,7 +20,7 @@ public final class Timeouts {
      * Finds out why a caller got no response within its timeout: reads a key, and throws the failure of that read.
      *
      * @param context the message starts with this
-     * @throws CallFailedException if no server answers, or they refuse
+     * @throws CallFailedException if no server responds, or the servers reject the read
      */
     public static void requireReachable(Client client, Bytes key, String context) {
         try {

@@ -60,12 +60,12 @@ public final class WriteFence {
     /** Each rejection means that another response was lost meanwhile, or that another client writes the key. */
     private static final int MAX_REJECTIONS = 32;
 
-    /** Is told of a lease that must not be used or renewed any more. */
+    /** A listener for leases that must no longer be used or renewed. */
     public interface LeaseLossListener {
         void onLost(long lease, LeaseLossReason reason);
     }
 
-    /** What the fences of one session share. It saves requests. */
+    /** The state that the fences of one session share, to save requests. */
     public static final class Context {
         private static final int MAX_PREFIXES = 1024;
         private static final long RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -120,7 +120,7 @@ public final class WriteFence {
 
     private final Context context;
     private final List<String> prefixes;
-    private final Set<Ticket> unanswered = ConcurrentHashMap.newKeySet();
+    private final Set<Ticket> unresolved = ConcurrentHashMap.newKeySet();
 
     /** @param prefixes where the fence key may be stored, in the order of preference */
     public WriteFence(Context context, List<String> prefixes) {
@@ -267,7 +267,7 @@ public final class WriteFence {
         return response.exceptionallyCompose(failure -> {
             if (!(CompletionCause.of(failure) instanceof CallFailedException call
                     && call.outcome() == Outcome.NOT_APPLIED)) {
-                unanswered.add(ticket);
+                unresolved.add(ticket);
             } else if (is(failure, EtcdError.LEASE_NOT_FOUND)) {
                 context.leaseLoss.onLost(ticket.lease(), LeaseLossReason.EXPIRED_OR_REVOKED);
             }
@@ -281,8 +281,8 @@ public final class WriteFence {
      */
     public CompletableFuture<Void> settle() {
         CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
-        for (Ticket ticket : unanswered) {
-            settled = settled.thenCompose(earlier -> invalidate(ticket)).thenRun(() -> unanswered.remove(ticket));
+        for (Ticket ticket : unresolved) {
+            settled = settled.thenCompose(earlier -> invalidate(ticket)).thenRun(() -> unresolved.remove(ticket));
         }
         return settled;
     }
@@ -294,7 +294,10 @@ public final class WriteFence {
 
     private CompletableFuture<?> invalidate(Ticket ticket) {
         if (ticket.prefix().isEmpty()) {
-            return abandon(ticket, "this user may write none of the prefixes " + prefixes + "; grant one of them");
+            return abandon(
+                    ticket,
+                    "this user has no write permission for any of the prefixes " + prefixes
+                            + "; grant the permission for one of them");
         }
         Put put = Put.of(ticket.key(), "");
         Txn advance = Txn.when(ticket.isValid()).then(ticket.lease() == NO_LEASE ? put : put.withLease(ticket.lease()));
@@ -321,7 +324,7 @@ public final class WriteFence {
     private CompletableFuture<Void> abandon(Ticket ticket, String reason) {
         LOG.log(
                 System.Logger.Level.WARNING,
-                "Giving up lease {0}, because a write got no response and its fence key cannot be written: {1}",
+                "Abandoning lease {0}, because a write got no response and its fence key cannot be written: {1}",
                 Long.toHexString(ticket.lease()),
                 reason);
         context.leaseLoss.onLost(ticket.lease(), LeaseLossReason.ABANDONED);

@@ -1,10 +1,10 @@
 /**
  * Retries for calls to the store when servers fail or responses are lost. {@code RetryingCall} repeats an idempotent
  * call until it succeeds. {@code RetryingCommitter} commits transactions that must not be applied twice, and finds out
- * whether an unanswered one was applied:
+ * whether a transaction without a response was applied:
  *
  * <pre>
- *   send --answered---------------------------------------------&gt; applied, or refused by its conditions
+ *   send --response---------------------------------------------&gt; applied, or its conditions failed
  *     ^  --failed--&gt; settle the fence, look for the token --found--&gt; applied
  *     +---------------- not found ------------------+
  * </pre>

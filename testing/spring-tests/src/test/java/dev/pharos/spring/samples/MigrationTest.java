@@ -100,7 +100,7 @@ class MigrationTest extends ProcessFixture {
 
     private static boolean hasApplied(Program program) {
         try {
-            return program.output().contains("Applied a change");
+            return program.output().contains("Applied a configuration change");
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
