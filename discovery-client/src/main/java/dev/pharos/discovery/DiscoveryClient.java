@@ -154,7 +154,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         Optional<String> site = parts.matches() ? Optional.of(parts.group(2)) : Optional.empty();
         String name = site.isPresent() ? parts.group(1) : fullName;
         String prefix = keys.servicePrefix(name);
-        Optional<Path> file = options.cacheDirectory().map(folder -> folder.resolve(fullName + ".services"));
+        Optional<Path> file = options.cacheDirectory().map(directory -> directory.resolve(fullName + ".services"));
         ServiceCatalog catalog = site.isEmpty()
                 ? ServiceCatalog.open(client, keys, prefix, catalogOptions(file))
                 : ServiceCatalog.openSite(
@@ -162,7 +162,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
                         new ServiceCatalog.Source(
                                 site.equals(options.site()) ? SiteShare.LOCAL : site.get(), keys, prefix),
                         catalogOptions(file));
-        // Another site doesn't read acknowledgements from here.
+        // Other sites do not read the acknowledgements of this site.
         Subscription acknowledgements =
                 site.isEmpty() || site.equals(options.site()) ? acknowledge(name, catalog) : () -> {};
         return new ServiceView(name, fullName, catalog, acknowledgements, options.loadBalancer(), options.metrics());
@@ -173,7 +173,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
                 options.selfPreservation(), file, CatalogBudget.perService(options.maxServiceBytes()));
     }
 
-    /** Returns what ends the acknowledgements. */
+    /** Starts acknowledging drains, until the returned subscription is closed. */
     private Subscription acknowledge(String service, ServiceCatalog catalog) {
         if (options.acks() == DrainAcks.OFF) {
             return () -> {};
@@ -205,7 +205,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
                 client,
                 keys,
                 keys.rootPrefix(),
-                catalogOptions(options.cacheDirectory().map(folder -> folder.resolve("all.services"))));
+                catalogOptions(options.cacheDirectory().map(directory -> directory.resolve("all.services"))));
     }
 
     /** Returns the administrative operations, which are also available as {@code bin/pharos services}. */

@@ -76,9 +76,9 @@ public record DiscoveryOptions(
                 keys, selfPreservation, other, cacheDirectory, acks, metrics, site, maxServiceBytes);
     }
 
-    public DiscoveryOptions withCacheDirectory(Path folder) {
+    public DiscoveryOptions withCacheDirectory(Path directory) {
         return new DiscoveryOptions(
-                keys, selfPreservation, loadBalancer, Optional.of(folder), acks, metrics, site, maxServiceBytes);
+                keys, selfPreservation, loadBalancer, Optional.of(directory), acks, metrics, site, maxServiceBytes);
     }
 
     public DiscoveryOptions withoutDrainAcks() {

@@ -87,7 +87,7 @@ final class ToStringTest {
             try (PickedInstance pick = view.awaitPick(Duration.ofMinutes(1))) {
                 assertThat(pick).hasToString("PickedInstance orders/10.0.0.7:80 at 10.0.0.7:80");
             }
-            assertThat(view.toString()).startsWith("ServiceView of orders, instances: 1, taking calls: 1, revision: ");
+            assertThat(view.toString()).startsWith("ServiceView of orders, instances: 1, available: 1, revision: ");
             assertThat(discovery.toString())
                     .startsWith("DiscoveryClient at [" + cluster.endpoint() + "], services: [ServiceView of orders");
             ServiceLoadBalancer balancer = view.balancer(view.options());

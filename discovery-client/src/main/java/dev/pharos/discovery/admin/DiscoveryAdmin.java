@@ -98,8 +98,8 @@ public final class DiscoveryAdmin {
                 return result.revision();
             }
         }
-        throw new IllegalStateException(
-                name + " was not written: others changed it during each of " + MAX_ATTEMPTS + " attempts; try again");
+        throw new IllegalStateException("cannot update " + name + ": other clients modified the key during each of "
+                + MAX_ATTEMPTS + " attempts; try again");
     }
 
     @Override

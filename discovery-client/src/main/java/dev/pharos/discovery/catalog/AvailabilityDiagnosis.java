@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out why a service has no available instance, for error messages.
  *
- * <p>However many calls fail, the registry is asked at most once a second. Thread-safe.
+ * <p>However many calls fail, the registry is queried at most once a second. Thread-safe.
  */
 final class AvailabilityDiagnosis {
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(4);
 
-    /** Timeout of the first read. A short one gives callers that can't wait a cause; the read is then repeated. */
+    /** Timeout of the first read. It is short, so that impatient callers get a cause. The read is then retried. */
     private static final Duration FIRST_TIMEOUT = Duration.ofMillis(500);
 
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -68,7 +68,7 @@ final class AvailabilityDiagnosis {
         this.access = new RegistryAccess(client);
         this.keys = keys;
         this.prefix = prefix;
-        this.latestCause = noAnswerYet();
+        this.latestCause = noResponseYet();
     }
 
     /** Says why none of the registered instances is called. At least one must be registered. */
@@ -79,7 +79,7 @@ final class AvailabilityDiagnosis {
             return new DiscoveryException(
                     Reason.NO_AVAILABLE_INSTANCE,
                     "no instance of " + service + " matches the filter (zone, version, tag, port or metadata);"
-                            + " available: " + available);
+                            + " available instances: " + available);
         }
         Map<String, Long> reasons = instances.stream()
                 .collect(
@@ -88,13 +88,13 @@ final class AvailabilityDiagnosis {
                 .map(entry -> entry.getValue() + " " + entry.getKey())
                 .collect(Collectors.joining(", "));
         String example = instances.stream()
-                .filter(entry -> entry.attributes().metadata().containsKey(InstanceAttributes.HEALTH))
+                .filter(instance -> instance.attributes().metadata().containsKey(InstanceAttributes.HEALTH))
                 .findFirst()
-                .map(entry -> "; " + entry.id() + " says: "
-                        + entry.attributes().metadata().get(InstanceAttributes.HEALTH))
+                .map(instance -> "; " + instance.id() + " reports: "
+                        + instance.attributes().metadata().get(InstanceAttributes.HEALTH))
                 .orElse("");
         return new DiscoveryException(
-                Reason.NO_AVAILABLE_INSTANCE, "no instance of " + service + " takes calls: " + counts + example);
+                Reason.NO_AVAILABLE_INSTANCE, "no instance of " + service + " is available: " + counts + example);
     }
 
     /**
@@ -104,7 +104,7 @@ final class AvailabilityDiagnosis {
     synchronized CompletableFuture<DiscoveryException> checkRegistry() {
         CompletableFuture<DiscoveryException> latest = lastCheck;
         if (latest == null || (latest.isDone() && System.nanoTime() - checkedAt > CHECK_INTERVAL_NANOS)) {
-            latestCause = noAnswerYet();
+            latestCause = noResponseYet();
             latest = access.checkRead(prefix, FIRST_TIMEOUT)
                     .exceptionallyCompose(this::retryRead)
                     .thenCompose(names -> {
@@ -132,10 +132,10 @@ final class AvailabilityDiagnosis {
         return latestCause;
     }
 
-    private DiscoveryException noAnswerYet() {
+    private DiscoveryException noResponseYet() {
         return new DiscoveryException(
                 Reason.REGISTRY_UNREACHABLE,
-                service + " cannot be found: the registry at " + access.endpoints() + " has not answered yet");
+                service + " cannot be found: the registry at " + access.endpoints() + " has not responded yet");
     }
 
     /** The error after a timeout, with the cause if one is known by now. */
@@ -164,28 +164,28 @@ final class AvailabilityDiagnosis {
         return new DiscoveryException(
                 Reason.UNKNOWN_SERVICE,
                 "no instance of " + service + " is registered at " + access.endpoints()
-                        + (serviceNames.isEmpty() ? ", and no other service either" : advice));
+                        + (serviceNames.isEmpty() ? "; the registry contains no services" : advice));
     }
 
     /**
      * Whether the names differ by a typing error: only in case, one is a prefix of the other, or at most two adjacent
      * characters differ.
      */
-    private static boolean isSimilar(String entry, String other) {
-        if (entry.equalsIgnoreCase(other)) {
+    private static boolean isSimilar(String name, String other) {
+        if (name.equalsIgnoreCase(other)) {
             return true;
         }
-        int shorter = Math.min(entry.length(), other.length());
+        int shorter = Math.min(name.length(), other.length());
         int start = 0;
-        while (start < shorter && entry.charAt(start) == other.charAt(start)) {
+        while (start < shorter && name.charAt(start) == other.charAt(start)) {
             start++;
         }
         int end = 0;
         while (end < shorter - start
-                && entry.charAt(entry.length() - 1 - end) == other.charAt(other.length() - 1 - end)) {
+                && name.charAt(name.length() - 1 - end) == other.charAt(other.length() - 1 - end)) {
             end++;
         }
-        int differing = Math.max(entry.length(), other.length()) - start - end;
+        int differing = Math.max(name.length(), other.length()) - start - end;
         return start == shorter || (differing <= 2 && differing < shorter);
     }
 

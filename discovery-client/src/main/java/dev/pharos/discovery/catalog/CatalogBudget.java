@@ -28,7 +28,7 @@ import java.util.TreeSet;
 
 /**
  * The memory for the records of one or more catalogs. Any service can write records of any size and number, so each
- * record is charged for what it will take when it is decoded, before it is decoded.
+ * record is charged for its decoded size before it is decoded.
  *
  * <p>A record that exceeds the limit of its service is left out. If the total is full, the largest service loses its
  * last records, so that it makes no difference which service was read first.
@@ -50,7 +50,7 @@ public final class CatalogBudget {
     /** The objects of one tag, or of one entry of a map. */
     private static final int ENTRY_BYTES = 112;
 
-    /** Bounds the names of the services that were truncated, which writers choose. */
+    /** Limits the memory for the names of truncated services, because any writer can choose those names. */
     private static final int MAX_REPORTED_SERVICES = 1000;
 
     private static final int MAX_REPORTED_CHARS = 256;
@@ -58,10 +58,10 @@ public final class CatalogBudget {
     private final long totalBytes;
     private final long serviceBytes;
     private final FairBudget lostInstances;
-    private final NavigableSet<Holding> bySize = new TreeSet<>(
-            Comparator.<Holding>comparingLong(holding -> holding.bytes).thenComparingLong(holding -> holding.number));
+    private final NavigableSet<GroupUsage> bySize = new TreeSet<>(
+            Comparator.<GroupUsage>comparingLong(usage -> usage.bytes).thenComparingLong(usage -> usage.number));
     private long usedBytes;
-    private long holdings;
+    private long nextNumber;
     private final Multiset<String> truncatedServices = TreeMultiset.create();
 
     private CatalogBudget(long totalBytes, long serviceBytes, long lostBytes) {
@@ -78,7 +78,7 @@ public final class CatalogBudget {
         return new CatalogBudget(bytes / 3 * 2, bytes / 3, bytes / 3);
     }
 
-    /** Returns a budget without a total, for an application, which chooses the services that it follows. */
+    /** Returns a budget without a total, for an application, which chooses the services that it watches. */
     public static CatalogBudget perService(long bytes) {
         return new CatalogBudget(Long.MAX_VALUE, bytes, LongMath.saturatedMultiply(bytes, 2));
     }
@@ -99,7 +99,7 @@ public final class CatalogBudget {
 
     @Override
     public String toString() {
-        return "CatalogBudget[" + usedBytes() + " bytes used, " + serviceBytes + " for one service]";
+        return "CatalogBudget[" + usedBytes() + " bytes used, " + serviceBytes + " per service]";
     }
 
     /** Opens the accounts of one catalog. */
@@ -116,24 +116,24 @@ public final class CatalogBudget {
         Bytes json = pair.value();
         long entries = 1;
         for (int i = 0; i < json.length(); i++) {
-            // Lenient parsers also accept semicolons. A string may be JSON in its turn, which Consul's API decodes.
+            // Lenient parsers also accept semicolons. A string may itself be JSON, which Consul's API decodes.
             entries += json.byteAt(i) == ',' || json.byteAt(i) == ';' ? 1 : 0;
         }
         return RECORD_BYTES + 3L * (pair.key().length() + json.length()) + ENTRY_BYTES * entries;
     }
 
-    /** Overrides and settings have their own limit, so that a service cannot crowd out those of an operator. */
+    /** Overrides and settings have their own limit, so that a service cannot displace an operator's records. */
     private record Group(String service, boolean isInstances) {}
 
     /** The records of one group in one catalog, with their sizes. */
-    private final class Holding {
+    private final class GroupUsage {
         final Ledger ledger;
         final Group group;
-        final long number = holdings++;
+        final long number = nextNumber++;
         final NavigableMap<Bytes, Long> records = new TreeMap<>();
         long bytes;
 
-        Holding(Ledger ledger, Group group) {
+        GroupUsage(Ledger ledger, Group group) {
             this.ledger = ledger;
             this.group = group;
         }
@@ -158,10 +158,10 @@ public final class CatalogBudget {
         }
     }
 
-    /** What the services of one catalog hold. */
+    /** The memory usage of the services of one catalog. */
     final class Ledger implements PrefixCache.Admission {
         private final InstanceCodec codec;
-        private final Map<Group, Holding> groups = new HashMap<>();
+        private final Map<Group, GroupUsage> groups = new HashMap<>();
         private final Set<String> truncated = new HashSet<>();
 
         /** Empty unless a load is in progress. */
@@ -190,7 +190,7 @@ public final class CatalogBudget {
             long size = sizeOf(pair);
             groupOf(pair.key()).ifPresent(group -> {
                 synchronized (CatalogBudget.this) {
-                    Holding own = groups.computeIfAbsent(group, first -> new Holding(this, group));
+                    GroupUsage own = groups.computeIfAbsent(group, first -> new GroupUsage(this, group));
                     own.set(pair.key(), size);
                     if (own.bytes > serviceBytes || !makeRoom(own)) {
                         own.leaveOut(pair.key());
@@ -199,9 +199,9 @@ public final class CatalogBudget {
             });
         }
 
-        private boolean makeRoom(Holding own) {
+        private boolean makeRoom(GroupUsage own) {
             while (usedBytes > totalBytes) {
-                Holding largest = bySize.last();
+                GroupUsage largest = bySize.last();
                 if (largest.bytes <= own.bytes) {
                     return false;
                 }
@@ -222,9 +222,9 @@ public final class CatalogBudget {
                     && truncated.add(service)) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "some records of the service {0} are ignored, because they exceed its share of the memory"
-                                + " ({1} KiB at most). Register fewer or smaller instances, or give this process more"
-                                + " memory for them",
+                        "ignoring some records of service {0}, because they exceed its share of the catalog memory"
+                                + " (at most {1} KiB); register fewer or smaller instances, or give this process more"
+                                + " memory for the catalog",
                         service,
                         serviceBytes >> 10);
             }
@@ -233,7 +233,7 @@ public final class CatalogBudget {
         @Override
         public void remove(Bytes key) {
             synchronized (CatalogBudget.this) {
-                groupOf(key).map(groups::get).ifPresent(holding -> holding.set(key, 0));
+                groupOf(key).map(groups::get).ifPresent(usage -> usage.set(key, 0));
             }
         }
 
@@ -242,7 +242,7 @@ public final class CatalogBudget {
             synchronized (CatalogBudget.this) {
                 return groupOf(key)
                         .map(groups::get)
-                        .filter(holding -> holding.records.containsKey(key))
+                        .filter(usage -> usage.records.containsKey(key))
                         .isPresent();
             }
         }
@@ -259,9 +259,9 @@ public final class CatalogBudget {
         @Override
         public void clear() {
             synchronized (CatalogBudget.this) {
-                for (Holding holding : groups.values()) {
-                    bySize.remove(holding);
-                    usedBytes -= holding.bytes;
+                for (GroupUsage usage : groups.values()) {
+                    bySize.remove(usage);
+                    usedBytes -= usage.bytes;
                 }
                 groups.clear();
                 evicted.clear();

@@ -37,7 +37,7 @@ final class CatalogKeySpace {
 
     /**
      * @param prefix of all watched keys
-     * @param keys where overrides and settings are; with another format there are none, and none are found
+     * @param keys the location of overrides and settings. Other formats have neither, so lookups find nothing
      * @param file the cache file
      */
     CatalogKeySpace(String prefix, DiscoveryKeys keys, InstanceCodec codec, Optional<Path> file, CatalogBudget budget) {
@@ -131,7 +131,11 @@ final class CatalogKeySpace {
         try {
             return pair.map(found -> decoder.apply(found.value()));
         } catch (MalformedValueException | IllegalArgumentException malformed) {
-            LOG.log(System.Logger.Level.WARNING, "ignored a malformed value of {0}: {1}", key, malformed.getMessage());
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "ignoring the malformed value of {0}: {1}",
+                    key,
+                    malformed.getMessage());
             malformedKeys.add(key);
             return Optional.empty();
         }

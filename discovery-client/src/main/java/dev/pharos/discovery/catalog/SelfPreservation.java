@@ -46,7 +46,7 @@ final class SelfPreservation {
 
     private long lostBytes;
 
-    /** The losses that there was no memory for. They cannot be preserved, but they count. */
+    /** The losses that exceeded the memory budget. They cannot be preserved, but they count. */
     private int forgottenLosses;
 
     private ServiceSnapshot snapshot = ServiceSnapshot.EMPTY;

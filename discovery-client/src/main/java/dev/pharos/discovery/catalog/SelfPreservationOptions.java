@@ -38,8 +38,9 @@ public record SelfPreservationOptions(double maxLostShare, int toleratedLosses, 
                 || toleratedLosses < 0
                 || window.isNegative()
                 || holdTime.isNegative()) {
-            throw new IllegalArgumentException("maxLostShare must be from 0 to 1, and no other value negative: "
-                    + maxLostShare + ", " + toleratedLosses + ", " + window + ", " + holdTime);
+            throw new IllegalArgumentException(
+                    "maxLostShare must be between 0 and 1, and the other values must not be negative: " + maxLostShare
+                            + ", " + toleratedLosses + ", " + window + ", " + holdTime);
         }
     }
 

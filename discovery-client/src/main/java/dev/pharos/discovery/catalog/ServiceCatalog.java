@@ -101,7 +101,7 @@ public final class ServiceCatalog implements AutoCloseable {
     private final SiteOverlay sites;
     private final CompletableFuture<?> loaded;
     private final Executor callbacks;
-    /** Whether the cache file is so old that instances lost since then are no surprise. */
+    /** Whether the cache file is so old that instances lost since then are expected. */
     private final boolean isCacheOutdated;
 
     private final Map<String, ServiceSnapshot> cachedServices;
@@ -114,7 +114,7 @@ public final class ServiceCatalog implements AutoCloseable {
     @GuardedBy("this")
     private final Set<String> servicesWithLosses = new LinkedHashSet<>();
 
-    /** Services that change with other sites, and those of them that also change with time. */
+    /** Services that depend on other sites. Those that also change with time are in {@link #dueServices}. */
     @GuardedBy("this")
     private final Set<String> servicesWithSites = new HashSet<>();
 
@@ -124,14 +124,14 @@ public final class ServiceCatalog implements AutoCloseable {
     private final LostInstanceProber prober = new LostInstanceProber(this::onConnectionRefused);
     /** Preserved instances that refuse connections, until the next update removes them. */
     @GuardedBy("this")
-    private final List<ServiceInstance> rejected = new ArrayList<>();
+    private final List<ServiceInstance> refusing = new ArrayList<>();
 
     @GuardedBy("this")
     private Set<String> truncated = Set.of();
 
     @GuardedBy("this")
     private boolean acceptsLosses;
-    /** Whether services that appear wait for their other sites, so that no first call goes to the wrong one. */
+    /** Whether new services are hidden until their other sites are loaded, so that no call goes to a wrong site. */
     @GuardedBy("this")
     private boolean awaitsSites;
 
@@ -179,7 +179,7 @@ public final class ServiceCatalog implements AutoCloseable {
     }
 
     /**
-     * Opens a catalog of the services of one site, without failover. That of another site is empty while no link
+     * Opens a catalog of the services of one site, without failover. The catalog of another site is empty while no link
      * provides a usable copy.
      */
     public static ServiceCatalog openSite(Client client, Source source, Options options) {
@@ -200,7 +200,7 @@ public final class ServiceCatalog implements AutoCloseable {
      * Services in a site.
      *
      * @param site {@link SiteShare#LOCAL} for this one
-     * @param keys those of the registry there
+     * @param keys the key layout of that site's registry
      * @param prefix {@link DiscoveryKeys#rootPrefix} or {@link DiscoveryKeys#servicePrefix} of these keys
      */
     public record Source(String site, DiscoveryKeys keys, String prefix) {}
@@ -208,8 +208,8 @@ public final class ServiceCatalog implements AutoCloseable {
     /**
      * How a catalog keeps its services.
      *
-     * @param file the catalog starts with its contents and keeps it up to date, so that a program can start while the
-     *     registry is unavailable
+     * @param file the catalog starts with its contents and keeps it up to date, so that an application can start
+     *     while the registry is unavailable
      */
     public record Options(SelfPreservationOptions selfPreservation, Optional<Path> file, CatalogBudget budget) {
         /** Returns options without a file, and with the default limit for each service. */
@@ -243,7 +243,7 @@ public final class ServiceCatalog implements AutoCloseable {
         return services.getOrDefault(service, ServiceSnapshot.EMPTY);
     }
 
-    /** Returns the services that were read from the cache file, before the registry answered. */
+    /** Returns the services that were read from the cache file, before the registry responded. */
     public Map<String, ServiceSnapshot> cachedServices() {
         return cachedServices;
     }
@@ -259,7 +259,7 @@ public final class ServiceCatalog implements AutoCloseable {
         evaluate(Set.of(service), cache.snapshot().revision());
     }
 
-    /** Completes when the registry has answered for the first time. Cancel the future if you give up waiting. */
+    /** Completes when the registry has responded for the first time. Cancel the future if you stop waiting. */
     public CompletableFuture<Map<String, ServiceSnapshot>> ready() {
         CompletableFuture<PrefixSnapshot> ready = cache.ready();
         return Futures.propagateCancellation(
@@ -290,16 +290,16 @@ public final class ServiceCatalog implements AutoCloseable {
         return sites.source();
     }
 
-    /** Returns why the registry refuses to send the services, such as a missing permission; empty if it doesn't. */
+    /** Returns the reason, such as a missing permission, if the registry rejects reads of the services. */
     public Optional<String> rejection() {
         return cache.rejection();
     }
 
-    boolean hasRegistryAnswered() {
+    boolean hasRegistryResponded() {
         return cache.isReady();
     }
 
-    /** Returns why the registry refuses to send what failover needs to know of other sites; empty if it doesn't. */
+    /** Returns the reason if the registry rejects reads of the keys about other sites, which failover needs. */
     public synchronized Optional<String> sitesRejection() {
         return sites.rejection();
     }
@@ -309,7 +309,9 @@ public final class ServiceCatalog implements AutoCloseable {
         return keySpace.malformedKeys();
     }
 
-    /** Returns the cache files that the catalog has used so far. Those about other sites are beside the given one. */
+    /**
+     * Returns the cache files that the catalog has used so far. The files for other sites are in the same directory.
+     */
     public List<Path> files() {
         return keySpace.files();
     }
@@ -483,7 +485,7 @@ public final class ServiceCatalog implements AutoCloseable {
     /**
      * Tells self-preservation how long the leases of the service are. It takes the lease of one remaining instance,
      * since all are usually alike. This happens when the first instance is lost, so that the TTL is known before too
-     * many are. If the registry doesn't answer, short leases are assumed.
+     * many are. If the registry doesn't respond, short leases are assumed.
      */
     private void requestLeaseTtl(String service, SelfPreservation preservation) {
         Optional<KeyValue> remaining = keySpace.findLeasedInstance(service, cache.snapshot());
@@ -509,24 +511,24 @@ public final class ServiceCatalog implements AutoCloseable {
         return instances;
     }
 
-    /** Collects refused instances, so that many of them make one update. */
+    /** Collects instances that refuse connections, so that they are removed in one update. */
     private synchronized void onConnectionRefused(ServiceInstance instance) {
-        rejected.add(instance);
-        if (rejected.size() == 1) {
-            callbacks.execute(this::removeRejected);
+        refusing.add(instance);
+        if (refusing.size() == 1) {
+            callbacks.execute(this::removeRefusing);
         }
     }
 
-    private synchronized void removeRejected() {
+    private synchronized void removeRefusing() {
         Set<String> names = new LinkedHashSet<>();
-        for (ServiceInstance instance : rejected) {
+        for (ServiceInstance instance : refusing) {
             SelfPreservation preservation = preservations.get(instance.service());
             if (preservation != null) {
                 preservation.onConnectionRefused(instance);
                 names.add(instance.service());
             }
         }
-        rejected.clear();
+        refusing.clear();
         evaluate(names, cache.snapshot().revision());
     }
 
@@ -561,7 +563,9 @@ public final class ServiceCatalog implements AutoCloseable {
         keySpace.close();
     }
 
-    /** Changes the services of a {@link ServiceCatalog} by what is known of other sites. Called under its monitor. */
+    /**
+     * Changes the services of a {@link ServiceCatalog} according to the state of other sites. Called under its monitor.
+     */
     interface SiteOverlay {
         /** Changes nothing. */
         SiteOverlay NONE = (service, stored) -> stored;
@@ -569,7 +573,7 @@ public final class ServiceCatalog implements AutoCloseable {
         /** Returns the service as callers see it. It is called after each change of the stored one. */
         ServiceSnapshot apply(String service, ServiceSnapshot stored);
 
-        /** Completes when the registry has sent what the services so far need. Empty if they need nothing. */
+        /** Completes when the registry has sent the keys that the known services need. Empty if they need no keys. */
         default Optional<CompletableFuture<?>> whenLoaded() {
             return Optional.empty();
         }
@@ -579,12 +583,12 @@ public final class ServiceCatalog implements AutoCloseable {
             return Optional.empty();
         }
 
-        /** Returns the site of all services, if the catalog is one of another site. Needs no monitor. */
+        /** Returns the site of all services, if the catalog belongs to another site. Needs no monitor. */
         default Optional<SiteShare> source() {
             return Optional.empty();
         }
 
-        /** Returns why the registry refuses to send the keys about other sites; empty if it doesn't. */
+        /** Returns the reason if the registry rejects reads of the keys about other sites. */
         default Optional<String> rejection() {
             return Optional.empty();
         }
@@ -594,7 +598,7 @@ public final class ServiceCatalog implements AutoCloseable {
 
     /**
      * Connects to the instances that self-preservation keeps, to find dead ones. If the connection is refused, the
-     * instance is dead: its machine answers, but no program listens at the port any more. A timeout proves nothing, and
+     * instance is dead: its machine responds, but no process listens on the port. A timeout proves nothing, and
      * neither does a connection: a proxy in between may accept it for a dead instance.
      *
      * <p>Thread-safe. Up to 16 threads connect while there are instances to probe.
@@ -604,7 +608,7 @@ public final class ServiceCatalog implements AutoCloseable {
         private static final int CONNECT_TIMEOUT_MILLIS = 1000;
         private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-        private final Consumer<ServiceInstance> onRejected;
+        private final Consumer<ServiceInstance> onRefused;
         private final Executor executor = CallbackThreadPool.create();
 
         @GuardedBy("this")
@@ -616,8 +620,8 @@ public final class ServiceCatalog implements AutoCloseable {
         @GuardedBy("this")
         private int activeThreads;
 
-        LostInstanceProber(Consumer<ServiceInstance> onRejected) {
-            this.onRejected = onRejected;
+        LostInstanceProber(Consumer<ServiceInstance> onRefused) {
+            this.onRefused = onRefused;
         }
 
         /** Probes the instances that weren't probed recently. Doesn't block. */
@@ -639,8 +643,8 @@ public final class ServiceCatalog implements AutoCloseable {
 
         private void runProbes() {
             for (ServiceInstance next = nextInstance(); next != null; next = nextInstance()) {
-                if (isRejected(next)) {
-                    onRejected.accept(next);
+                if (refusesConnections(next)) {
+                    onRefused.accept(next);
                 }
             }
         }
@@ -653,11 +657,11 @@ public final class ServiceCatalog implements AutoCloseable {
             return next;
         }
 
-        private static boolean isRejected(ServiceInstance instance) {
+        private static boolean refusesConnections(ServiceInstance instance) {
             try (Socket socket = new Socket()) {
                 socket.connect(new InetSocketAddress(instance.host(), instance.port()), CONNECT_TIMEOUT_MILLIS);
                 return false;
-            } catch (ConnectException rejected) {
+            } catch (ConnectException refused) {
                 return true;
             } catch (IOException undecided) {
                 return false;

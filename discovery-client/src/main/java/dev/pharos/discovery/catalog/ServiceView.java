@@ -122,7 +122,7 @@ public final class ServiceView implements AutoCloseable {
         }
         CompletableFuture<ServiceSnapshot> result = new CompletableFuture<>();
         if (!isReady()) {
-            // If the registry denies access, the catalog never becomes ready. Cached instances say nothing about that.
+            // If the registry denies access, the catalog never becomes ready. Cached instances do not prove access.
             detach(diagnosis.checkRegistry().thenAccept(cause -> {
                 if (cause.reason() != Reason.UNKNOWN_SERVICE) {
                     result.completeExceptionally(cause);
@@ -160,13 +160,13 @@ public final class ServiceView implements AutoCloseable {
 
     private DiscoveryException withSites(DiscoveryException cause) {
         String others = catalog.sitesRejection()
-                .map(reason -> " (other sites can't be read: " + reason + "; see pharos services grant --sites)")
+                .map(reason -> " (cannot read other sites: " + reason + "; see pharos services grant --sites)")
                 .orElseGet(() -> sites().stream()
                         .filter(site -> !site.site().equals(SiteShare.LOCAL))
                         .map(site -> " (" + site.describe(Instant.now()) + ")")
                         .collect(Collectors.joining()));
         if (catalog.source().filter(named -> named.link().isEmpty()).isPresent()) {
-            others += "; if that is this program's own site, set DiscoveryOptions.withSite, or pharos.site in Spring";
+            others += "; if the application runs in that site, set DiscoveryOptions.withSite, or pharos.site in Spring";
         }
         return others.isEmpty()
                 ? cause

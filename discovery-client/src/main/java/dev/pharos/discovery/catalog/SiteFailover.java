@@ -26,10 +26,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the instances of other sites to the services that ask for it, with weights that give each site the share of
- * {@link FailoverPolicy#divide}. So every reader of a catalog fails over alike, by following the weights.
+ * Adds the instances of other sites to the services that have failover enabled, with weights that give each site the
+ * share of {@link FailoverPolicy#divide}. Every reader of a catalog therefore fails over in the same way, by following
+ * the weights.
  *
- * <p>It follows nothing until a service has such a setting, and then only the sites that have a link.
+ * <p>It watches nothing until a service has such a setting, and then only the sites that have a link.
  */
 final class SiteFailover implements SiteOverlay {
     /** The largest weight while several sites get calls. It is high enough for small shares to survive rounding. */
@@ -106,7 +107,7 @@ final class SiteFailover implements SiteOverlay {
                 name, link, copies.computeIfAbsent(name, catalog::openCopy).snapshot(service));
     }
 
-    /** A site that is still being loaded has no past, so that a program that starts doesn't wait for its return. */
+    /** A site that is still loading has no recovery state, so a starting application does not ramp it up slowly. */
     private Map<String, Recovery> recover(String service, List<Site> sites, Duration returnTime) {
         Map<String, Recovery> before = recoveries.getOrDefault(service, Map.of());
         Map<String, Recovery> after = new HashMap<>();
@@ -130,7 +131,7 @@ final class SiteFailover implements SiteOverlay {
     private boolean isLoaded(String site) {
         ServiceCatalog copy = copies.get(site);
         return site.equals(SiteShare.LOCAL)
-                ? catalog.hasRegistryAnswered()
+                ? catalog.hasRegistryResponded()
                 : requireNonNull(links).isReady() && (copy == null || copy.isReady());
     }
 

@@ -182,7 +182,7 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
             return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
         }
 
-        /** Reads the metadata. Go programs may write any JSON there; anything but an object is ignored. */
+        /** Reads the metadata. Go clients may write any JSON there; anything but an object is ignored. */
         private static Map<String, String> metadata(@Nullable JsonElement element) {
             Map<String, String> metadata = new LinkedHashMap<>();
             if (element instanceof JsonObject object) {

@@ -23,8 +23,8 @@ public final class EtcdNamingRegistration implements AutoCloseable {
     private final PersistentKey key;
 
     /**
-     * Starts the registration. It replaces an existing key: no other program can listen at the same address, so the one
-     * that wrote it is gone.
+     * Starts the registration. It replaces an existing key: no other process can listen on the same address, so the
+     * process that wrote the key is gone.
      */
     EtcdNamingRegistration(Client client, String name, Bytes value, Duration ttl) {
         this.name = name;

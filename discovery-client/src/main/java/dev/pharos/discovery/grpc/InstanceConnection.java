@@ -25,7 +25,7 @@ final class InstanceConnection {
 
     private boolean isReady;
 
-    /** Stays until the subchannel is ready: calls are to fail, and not to wait for another attempt. */
+    /** Stays until the subchannel is ready: calls must fail instead of waiting for another attempt. */
     private Status failure = Status.OK;
 
     private InstanceConnection(Helper helper, EquivalentAddressGroup group, Runnable onChange) {

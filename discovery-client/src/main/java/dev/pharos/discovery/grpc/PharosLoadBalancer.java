@@ -43,7 +43,7 @@ final class PharosLoadBalancer extends LoadBalancer {
     /** The last error of the name resolver; OK if it returned addresses since. */
     private Status resolutionError = Status.OK;
     /**
-     * Whether the name resolver has answered since the last ready connection was lost. Until then there may be other
+     * Whether the name resolver has responded since the last ready connection was lost. Until then there may be other
      * instances.
      */
     private boolean isResolutionCurrent;
@@ -59,8 +59,9 @@ final class PharosLoadBalancer extends LoadBalancer {
     public Status acceptResolvedAddresses(ResolvedAddresses resolved) {
         ResolvedService service = resolved.getAttributes().get(ServiceNameResolver.RESOLVED_SERVICE);
         if (service == null) {
-            Status error = Status.UNAVAILABLE.withDescription("the policy " + PharosLoadBalancerProvider.NAME
-                    + " is for targets that begin with " + ServiceTarget.SCHEME + ":, not " + helper.getAuthority());
+            Status error = Status.UNAVAILABLE.withDescription("the load-balancing policy "
+                    + PharosLoadBalancerProvider.NAME + " supports only targets that begin with " + ServiceTarget.SCHEME
+                    + ":, not " + helper.getAuthority());
             handleNameResolutionError(error);
             return error;
         }
@@ -95,7 +96,7 @@ final class PharosLoadBalancer extends LoadBalancer {
 
     @Override
     public void handleNameResolutionError(Status error) {
-        // Local connections may still work. But only its link decides how long another site gets calls.
+        // Local connections may still work. But only the link to another site decides how long that site gets calls.
         for (ServiceInstance instance : snapshot.instances()) {
             if (!instance.site().equals(SiteShare.LOCAL)) {
                 Optional.ofNullable(connections.remove(instance.id())).ifPresent(InstanceConnection::close);

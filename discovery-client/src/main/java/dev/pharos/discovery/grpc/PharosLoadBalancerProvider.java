@@ -9,8 +9,8 @@ import io.grpc.LoadBalancerProvider;
  * for each call with {@link dev.pharos.discovery.loadbalancer.ServiceLoadBalancer}. gRPC finds it through the service
  * loader; it works with the targets of {@link GrpcDiscovery}.
  *
- * <p>gRPC marks the classes for load-balancing policies as experimental, so an upgrade of gRPC may require one of
- * Pharos.
+ * <p>gRPC marks the classes for load-balancing policies as experimental, so an upgrade of gRPC may require an upgrade
+ * of Pharos.
  *
  * @hidden
  */

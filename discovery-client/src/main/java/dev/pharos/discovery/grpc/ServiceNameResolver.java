@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +40,7 @@ final class ServiceNameResolver extends NameResolver {
 
     private static final System.Logger LOG = System.getLogger(ServiceNameResolver.class.getName());
 
-    /** How long calls wait for the registry's first answer; less if it turns out to be unreachable. */
+    /** How long calls wait for the registry's first response; less if it turns out to be unreachable. */
     private static final Duration INITIAL_TIMEOUT = Duration.ofSeconds(30);
 
     /** How long a refresh waits for the latest changes. */
@@ -61,7 +60,7 @@ final class ServiceNameResolver extends NameResolver {
     private @Nullable Subscription subscription;
     /** Null before {@link #start} and after {@link #shutdown}. */
     private volatile @Nullable Listener listener;
-    /** Whether the registry has answered, or the timeout for that has expired. */
+    /** Whether the registry has responded, or the timeout for that has expired. */
     private volatile boolean isInitialWaitOver;
 
     /** All instances, whatever their status, and the options to pick one. */
@@ -177,9 +176,9 @@ final class ServiceNameResolver extends NameResolver {
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException unknown) {
-            Optional<List<InetAddress>> previous = Optional.ofNullable(lastResolved.get(host));
+            List<InetAddress> previous = lastResolved.getOrDefault(host, List.of());
             LOG.log(System.Logger.Level.WARNING, "cannot resolve host {0}; last known addresses: {1}", host, previous);
-            return previous.orElse(List.of());
+            return previous;
         }
     }
 }

@@ -28,9 +28,8 @@ public record FlapDampingOptions(int toleratedFalls, Duration halfLife) {
 
     public FlapDampingOptions {
         if (toleratedFalls < 1 || halfLife.toMillis() < 1) {
-            throw new IllegalArgumentException(
-                    "at least one fall must be tolerated, and the half-life must be at least 1 ms: " + toleratedFalls
-                            + ", " + halfLife);
+            throw new IllegalArgumentException("toleratedFalls must be at least 1, and halfLife must be at least 1 ms: "
+                    + toleratedFalls + ", " + halfLife);
         }
     }
 }

@@ -33,7 +33,7 @@ public record HealthCheck(
     private static final int DEFAULT_FALL = 3;
 
     public HealthCheck {
-        require(!name.isBlank(), "a health check needs a name");
+        require(!name.isBlank(), "the name of a health check must not be blank");
         require(interval.toMillis() > 0, "the interval must be at least 1 ms: " + interval);
         require(timeout.toMillis() > 0, "the timeout must be at least 1 ms: " + timeout);
         require(rise > 0 && fall > 0, "rise and fall must be at least 1: " + rise + ", " + fall);

@@ -88,7 +88,7 @@ public final class HealthMonitor implements AutoCloseable {
         checks.forEach(check -> {
             if (!names.add(check.name())) {
                 throw new IllegalArgumentException(
-                        "health checks need different names; there are two named " + check.name());
+                        "the names of health checks must be unique, but two checks are named " + check.name());
             }
         });
         if (names.isEmpty()) {
@@ -102,7 +102,7 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     public static HealthMonitor start(FlapDampingOptions options, Collection<HealthCheck> checks) {
-        return start("this program", options, checks);
+        return start("this application", options, checks);
     }
 
     /** Starts a monitor whose log messages name the given subject, such as a service. */
@@ -269,7 +269,7 @@ public final class HealthMonitor implements AutoCloseable {
             startedNanos = System.nanoTime();
             timer.cancel(false);
             if (run != null && run.isRunning()) {
-                complete(ProbeResult.failing("the previous run has not ended yet"));
+                complete(ProbeResult.failing("the previous run has not finished yet"));
             } else {
                 run = ProbeRun.start(check.probe(), check.timeout(), executor);
                 detach(run.result().thenAccept(this::complete));
@@ -383,14 +383,11 @@ public final class HealthMonitor implements AutoCloseable {
      * One run of a probe, with a timeout that holds whatever the probe does.
      *
      * <p>The timeout starts when the probe starts, since a thread may start late if CPU time is short. If the timer
-     * itself fires late, this program was suspended and the probe couldn't answer either; the timeout then starts
+     * itself fires late, this process was suspended and the probe could not run either; the timeout then starts
      * again. Thread-safe.
      */
     static final class ProbeRun implements Runnable {
-        /**
-         * How often the timeout can start again: enough for a program that gets hardly any CPU time, and finite for all
-         * others.
-         */
+        /** How often the timeout can restart: enough for a CPU-starved process, but still bounded. */
         private static final int MAX_EXTENSIONS = 5;
 
         private final Probe probe;
@@ -417,7 +414,7 @@ public final class HealthMonitor implements AutoCloseable {
             try {
                 executor.execute(run);
             } catch (OutOfMemoryError exhausted) {
-                // There may be a thread for the next run, so this one must only fail.
+                // A thread may be available for the next run, so only this run fails.
                 run.result.complete(ProbeResult.failing(exhausted));
             }
             return run;
@@ -453,7 +450,7 @@ public final class HealthMonitor implements AutoCloseable {
                     startTimeout(extensions + 1);
                 } else {
                     long millis = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
-                    result.complete(ProbeResult.failing("no answer within " + millis + " ms"));
+                    result.complete(ProbeResult.failing("no response within " + millis + " ms"));
                 }
             }));
             whenDone(result, (found, cancelled) -> timer.cancel(false));

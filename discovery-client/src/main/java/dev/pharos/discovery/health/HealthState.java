@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * @param checks the states of the checks, in the order in which the checks were passed to the monitor
  */
 public record HealthState(Health health, List<HealthCheckState> checks) {
-    private static final String DAMPED = "the checks pass again, but have failed too often";
+    private static final String DAMPED = "recovery is delayed, because the checks have been flapping";
 
     /** Returns the health of the worst check. */
     static Health worstOf(List<HealthCheckState> checks) {

@@ -196,7 +196,7 @@ public final class DiscoveryHttpClient extends HttpClient {
     }
 
     /**
-     * Sends a request to an instance, and as long as that is allowed to another one, until one responds.
+     * Sends a request to an instance and, while retries are allowed, to other instances until one responds.
      *
      * <p>Only one attempt runs at a time; the thread that completes it starts the next one.
      */
@@ -204,9 +204,8 @@ public final class DiscoveryHttpClient extends HttpClient {
         private static final int MAX_ATTEMPTS = 3;
 
         /**
-         * How long a request waits for the registry's first answer, unless its own timeout is shorter. It fails earlier
-         * if the registry turns out to be unreachable. The value is that high for programs that get hardly any CPU
-         * time.
+         * How long a request waits for the registry's first response, unless its own timeout is shorter. It fails
+         * earlier if the registry turns out to be unreachable. The value is high enough for a CPU-starved process.
          */
         private static final Duration INITIAL_TIMEOUT = Duration.ofSeconds(30);
 
@@ -224,7 +223,7 @@ public final class DiscoveryHttpClient extends HttpClient {
         FailoverExchange(HttpRequest request, Function<HttpRequest, CompletableFuture<HttpResponse<T>>> sender) {
             if (request.uri().getPort() >= 0) {
                 throw new IllegalArgumentException(
-                        "the host is the name of a service, and the port comes from the registry; remove the port from "
+                        "a service URL must not have a port, because the registry provides it; remove the port from "
                                 + request.uri());
             }
             String service = request.uri().getHost();

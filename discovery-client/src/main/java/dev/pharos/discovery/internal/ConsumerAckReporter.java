@@ -44,11 +44,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the registry how far this program has followed its services, so that draining instances see when nobody calls
- * them any more, and operators see where self-preservation keeps instances.
+ * Reports to the registry which revision of each service this process has seen, so that draining instances learn when
+ * no consumer calls them any more, and operators see where self-preservation keeps instances.
  *
- * <p>It tells its member, which writes one acknowledgement for all its followers ({@code pharospb.Followers}). If the
- * member refuses that, as etcd and the agent do, it writes a key of its own for each service.
+ * <p>The reporter sends the revisions to its member, which writes one acknowledgement for all its followers
+ * ({@code pharospb.Followers}). If the member rejects that RPC, as etcd and the agent do, the reporter writes its own
+ * key for each service.
  *
  * <p>Thread-safe. The fields belong to the client's event loop.
  */
@@ -81,7 +82,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
     private final SharedSessions sessions;
     private final long id = UUID.randomUUID().getLeastSignificantBits();
 
-    /** By the prefix of the service's acknowledgements, like the next three. */
+    /** Keyed by the prefix of the service's acknowledgements, like the next three fields. */
     private final Map<String, ConsumerAck> acks = new HashMap<>();
 
     private final Set<String> delayed = new HashSet<>();
@@ -99,7 +100,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
     /** 0 while there is none. */
     private long lease;
 
-    private @Nullable Reports stream;
+    private @Nullable AckStream stream;
     private boolean writesKeys;
     private boolean isPaused;
     private volatile boolean isClosed;
@@ -201,7 +202,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
         }
     }
 
-    /** The previous session stays until the next one has taken over, so that this program never seems to be gone. */
+    /** The previous session stays until the next one has taken over, so that this process never seems to be gone. */
     private void replaceKeys(SharedSessions.Use previous, SharedSessions.Use next) {
         List<PersistentKey> previousKeys = List.copyOf(keys.values());
         keys.clear();
@@ -218,8 +219,8 @@ public final class ConsumerAckReporter implements AutoCloseable {
     }
 
     /** Keys have random names, so the session can be used again at once. */
-    private static void end(SharedSessions.Use used, Collection<PersistentKey> itsKeys) {
-        itsKeys.forEach(key -> detach(key.closeAsync()));
+    private static void end(SharedSessions.Use used, Collection<PersistentKey> ackKeys) {
+        ackKeys.forEach(key -> detach(key.closeAsync()));
         used.end(CompletableFuture.completedFuture(null));
     }
 
@@ -260,15 +261,15 @@ public final class ConsumerAckReporter implements AutoCloseable {
     private void send() {
         if (stream == null && lease != 0 && !isPaused && channel.mayUseOwnCalls()) {
             unsent.addAll(acks.keySet());
-            stream = new Reports();
+            stream = new AckStream();
         }
         if (stream != null) {
             stream.sendUnsent();
         }
     }
 
-    /** One stream, with one unanswered request at most. */
-    private final class Reports implements StreamListener<FollowResponse> {
+    /** One stream, with at most one request in flight. */
+    private final class AckStream implements StreamListener<FollowResponse> {
         private final RequestStream<FollowRequest> requests =
                 channel.open(FollowersGrpc.getFollowMethod(), this, LeaderRequirement.REQUIRED);
 
@@ -351,7 +352,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
         detach(channel.eventLoop().schedule(() -> execute(task), millis, TimeUnit.MILLISECONDS));
     }
 
-    /** Stops following all services. Waits a moment until the member knows that. */
+    /** Stops following all services. Waits briefly for the member's confirmation. */
     @Override
     public void close() {
         execute(() -> {

@@ -22,11 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Checks whether this program can read and write the registry, for error messages. The futures complete normally if it
+ * Checks whether this client can read and write the registry, for error messages. The futures complete normally if it
  * can, and otherwise fail with a {@link DiscoveryException}. Thread-safe.
  */
 public final class RegistryAccess {
-    /** Status codes of a server that doesn't know the user, or requires one. */
+    /** The status codes for invalid or missing credentials. */
     private static final Set<Status.Code> LOGIN_FAILURES =
             Set.of(Status.Code.UNAUTHENTICATED, Status.Code.INVALID_ARGUMENT);
 
@@ -43,8 +43,8 @@ public final class RegistryAccess {
                 .withTimeout(timeout)
                 .get(Get.prefix(prefix).countOnly())
                 .thenApply(found -> found.count())
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(toDiscoveryException(
-                        failure, "read the keys that begin with " + prefix, "--prefix ROLE read " + prefix)));
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        toDiscoveryException(failure, "read the prefix " + prefix, "--prefix ROLE read " + prefix)));
     }
 
     /** Checks whether this key can be written. Nothing is written: the condition of the transaction never holds. */
@@ -61,7 +61,7 @@ public final class RegistryAccess {
                         toDiscoveryException(failure, "read and write the key " + key, permission)));
     }
 
-    /** Completes with false if the members know that no program watches a range with this key. Never fails. */
+    /** Completes with false if the members report that no client watches a range with this key. Never fails. */
     public CompletableFuture<Boolean> isWatched(String key, Duration timeout) {
         ClusterChannel channel = client.rpc().channel();
         if (!channel.mayUseOwnCalls() || timeout.isZero()) {
@@ -82,15 +82,15 @@ public final class RegistryAccess {
             String user = client.user().map(name -> "the user " + name).orElse("the user of this client");
             return failure(
                     Reason.PERMISSION_DENIED,
-                    "does not let " + user + " " + action,
+                    "denies " + user + " permission to " + action,
                     cause,
-                    "; to allow it: etcdctl role grant-permission " + permission);
+                    "; to grant the permission, run: etcdctl role grant-permission " + permission);
         }
         if (code == Status.Code.RESOURCE_EXHAUSTED) {
-            return failure(Reason.REGISTRY_UNREACHABLE, "has no room to " + action, cause, "");
+            return failure(Reason.REGISTRY_UNREACHABLE, "has reached a quota or limit and cannot " + action, cause, "");
         }
         return LOGIN_FAILURES.contains(code)
-                ? failure(Reason.PERMISSION_DENIED, "refuses this client", cause, "")
+                ? failure(Reason.PERMISSION_DENIED, "cannot authenticate this client", cause, "")
                 : failure(Reason.REGISTRY_UNREACHABLE, "cannot be reached", cause, "");
     }
 

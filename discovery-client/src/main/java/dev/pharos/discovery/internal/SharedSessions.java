@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Gives all parts of a program that need the same TTL the same session, so that it renews one lease. Thread-safe. */
+/** Shares one session among all components that need the same TTL, so that only one lease is renewed. Thread-safe. */
 public final class SharedSessions {
     /** With authentication, each write and each renewal checks all keys of the lease. */
     private static final int MAX_KEYS = 1000;

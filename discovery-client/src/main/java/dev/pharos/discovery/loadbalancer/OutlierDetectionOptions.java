@@ -30,8 +30,9 @@ public record OutlierDetectionOptions(int consecutiveFailures, Duration baseEjec
         if (consecutiveFailures < 0
                 || baseEjectionTime.isNegative()
                 || !(maxEjectedShare >= 0 && maxEjectedShare <= 1)) {
-            throw new IllegalArgumentException("maxEjectedShare must be from 0 to 1, and no value negative: "
-                    + consecutiveFailures + ", " + baseEjectionTime + ", " + maxEjectedShare);
+            throw new IllegalArgumentException(
+                    "maxEjectedShare must be between 0 and 1, and the other values must not be negative: "
+                            + consecutiveFailures + ", " + baseEjectionTime + ", " + maxEjectedShare);
         }
     }
 }

@@ -192,10 +192,9 @@ public final class ServiceLoadBalancer {
     }
 
     /**
-     * Prefers some instances, and gives the others the calls that these can't take: only the missing part, not all at
-     * once.
+     * Prefers some instances. The other instances receive only the calls that exceed the preferred capacity.
      *
-     * @param usualShare the total weight of the preferred instances when all is well
+     * @param usualShare the total weight of the preferred instances when all are available
      */
     private static List<WeightedInstance> prefer(
             Predicate<WeightedInstance> isPreferred, double usualShare, List<WeightedInstance> candidates) {

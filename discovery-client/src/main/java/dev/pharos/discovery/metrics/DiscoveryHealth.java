@@ -31,14 +31,14 @@ public record DiscoveryHealth(Map<String, ServiceStats> services) {
         services.forEach((name, stats) -> {
             if (stats.age().compareTo(limit) > 0) {
                 problems.add(
-                        name + ": the registry last answered " + stats.age().toSeconds() + " s ago");
+                        name + ": the registry last responded " + stats.age().toSeconds() + " s ago");
             }
             if (stats.preserved() > 0) {
                 problems.add(name + ": " + stats.preserved() + " of " + stats.instances()
-                        + " instances are lost, but kept, since too many were lost at once");
+                        + " instances are lost but kept by self-preservation, because too many were lost at once");
             }
             if (stats.available() == 0) {
-                problems.add(name + ": none of " + stats.instances() + " instances takes calls");
+                problems.add(name + ": none of " + stats.instances() + " instances is available");
             }
         });
         return List.copyOf(problems);

@@ -57,7 +57,7 @@ final class ServiceMeters implements DiscoveryMetrics {
     private final Map<String, Map<DiscoveryMeter, IntConsumer>> counters = new ConcurrentHashMap<>();
     private final Map<String, List<Supplier<ServiceStats>>> views = new ConcurrentHashMap<>();
 
-    /** @param counterRegistry registers a meter of a service, and returns what adds to it */
+    /** @param counterRegistry registers a meter of a service, and returns a function that adds to the meter */
     ServiceMeters(BiFunction<DiscoveryMeter, String, IntConsumer> counterRegistry, GaugeRegistry gaugeRegistry) {
         this.counterRegistry = counterRegistry;
         this.gaugeRegistry = gaugeRegistry;

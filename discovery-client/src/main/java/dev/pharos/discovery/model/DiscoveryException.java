@@ -17,7 +17,7 @@ public final class DiscoveryException extends RuntimeException {
         UNKNOWN_SERVICE,
         /** Instances are registered, but none is available, or none matches the filter. */
         NO_AVAILABLE_INSTANCE,
-        /** No server of the registry has answered. */
+        /** No server of the registry has responded. */
         REGISTRY_UNREACHABLE,
         /** The user lacks permission to read or write the keys. */
         PERMISSION_DENIED,

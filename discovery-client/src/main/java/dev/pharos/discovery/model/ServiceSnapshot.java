@@ -129,7 +129,7 @@ public final class ServiceSnapshot {
     }
 
     /**
-     * Returns the instances of the other site that gets the calls next, if the present ones fail.
+     * Returns the instances of the other site that gets the calls next, if the current sites fail.
      *
      * @hidden
      */
@@ -201,7 +201,7 @@ public final class ServiceSnapshot {
     @Override
     public String toString() {
         String preservedText = preserved.isEmpty() ? "" : ", lost by the registry but preserved: " + preserved.size();
-        return "instances: " + size() + ", taking calls: " + available().size() + preservedText
+        return "instances: " + size() + ", available: " + available().size() + preservedText
                 + (isTruncated ? ", truncated" : "") + ", revision: " + revision;
     }
 }

@@ -32,15 +32,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects the address and port at which clients reach this program, as far as a {@link RegistrationRequest} doesn't
- * name them. Thread-safe.
+ * Detects the address and port at which clients reach this process, unless a {@link RegistrationRequest} specifies
+ * them. Thread-safe.
  *
  * @param registry the registry's endpoints
- * @param sockets the listening sockets of this program
+ * @param sockets the listening sockets of this process
  * @param settings looks up a system property or environment variable; null if it isn't set
  */
 record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryOperator<@Nullable String> settings) {
-    /** Settings with which web frameworks and platforms choose a program's port. The first one that is set counts. */
+    /**
+     * Settings with which web frameworks and platforms choose an application's port. The first one that is set counts.
+     */
     private static final List<String> PORT_SETTINGS = List.of("server.port", "SERVER_PORT", "PORT");
 
     private static final List<String> JMX_SETTINGS =
@@ -56,7 +58,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
      *
      * @param host always set
      * @param port empty if the request has ports, or none was detected
-     * @param problem why clients can't reach this program there; empty if they can, as far as is known
+     * @param problem why clients can't reach this process there; empty if they can, as far as is known
      */
     record DetectedAddress(String host, Optional<Integer> port, String problem) {
         DetectedAddress(String host, String problem) {
@@ -86,7 +88,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
         }
     }
 
-    /** @param open the sockets at one port; if there are none, the program doesn't listen yet, or does so elsewhere */
+    /** @param open the sockets at one port; if there are none, the process doesn't listen yet, or listens elsewhere */
     private DetectedAddress detectHost(String defaultHost, List<ListeningSocket> open) {
         boolean hasDefault = open.stream()
                 .anyMatch(socket -> socket.address().isAnyLocalAddress()
@@ -104,8 +106,8 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
     }
 
     private static String loopbackOnlyProblem(List<ListeningSocket> open) {
-        return "this program listens only at " + open + ", where other machines cannot reach it;"
-                + " let it listen at the wildcard address 0.0.0.0";
+        return "this process listens only on " + open + ", which other machines cannot reach;"
+                + " bind the server to the wildcard address 0.0.0.0";
     }
 
     private DetectedAddress detectPort(RegistrationRequest request, String host) {
@@ -117,7 +119,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
         try {
             own = withoutManagementPorts(sockets.ofProcess());
         } catch (IOException unavailable) {
-            String problem = "this system does not show at which port this program listens; " + advice(request);
+            String problem = "cannot detect the listening port on this operating system; " + advice(request);
             return new DetectedAddress(host, configuredPort, configuredPort.isPresent() ? "" : problem);
         }
         if (configuredPort.isEmpty()) {
@@ -127,9 +129,9 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
                 .filter(socket -> socket.port() == configuredPort.get())
                 .toList();
         if (matching.isEmpty()) {
-            String otherPorts = own.isEmpty() ? "" : ", only at " + ports(own);
-            String problem = setting.get() + " names the port " + configuredPort.get()
-                    + ", but this program does not listen there yet" + otherPorts + "; start its server, or "
+            String otherPorts = own.isEmpty() ? "" : ", only on " + ports(own);
+            String problem = setting.get() + " specifies port " + configuredPort.get()
+                    + ", but this process does not listen on that port yet" + otherPorts + "; start the server, or "
                     + advice(request);
             return new DetectedAddress(host, problem);
         }
@@ -140,7 +142,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
         return sockets.stream().map(ListeningSocket::port).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** @param own the sockets of this program that may be those of the service */
+    /** @param own the sockets of this process that may belong to the service */
     private DetectedAddress choosePort(RegistrationRequest request, String host, List<ListeningSocket> own) {
         boolean allowsLoopback = request.host()
                 .map(AdvertisedAddress::isLoopback)
@@ -155,18 +157,18 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
             return new DetectedAddress(reachableHost, Optional.of(ports.first()), "");
         }
         if (!ports.isEmpty()) {
-            String problem = "this program listens at several ports, " + ports + "; " + advice(request);
+            String problem = "this process listens on several ports " + ports + "; " + advice(request);
             return new DetectedAddress(host, problem);
         }
         return new DetectedAddress(
                 host,
                 own.isEmpty()
-                        ? "this program does not listen at a port yet; start its server"
+                        ? "this process does not listen on any port yet; start the server"
                         : loopbackOnlyProblem(own));
     }
 
     /**
-     * Repeats the detection until the predicate accepts a result. A starting program opens its ports one after the
+     * Repeats the detection until the predicate accepts a result. A starting application opens its ports one after the
      * other, so a port must be the only one twice in a row.
      */
     void detectUntil(RegistrationRequest request, Executor executor, Predicate<DetectedAddress> isAccepted) {
@@ -198,7 +200,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
     }
 
     private static String advice(RegistrationRequest request) {
-        return "name the port of the service: register(\"" + request.service() + "\", PORT, ttl)";
+        return "specify the port of the service: register(\"" + request.service() + "\", PORT, ttl)";
     }
 
     /** Reads a port from a setting; 0 stands for any free port, and is ignored. */
@@ -229,7 +231,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
      * @param address the local address; the wildcard address stands for all addresses of the machine
      */
     record ListeningSocket(InetAddress address, int port) {
-        /** Whether only programs on this machine can connect. */
+        /** Whether only processes on this machine can connect. */
         boolean isLoopback() {
             return address.isLoopbackAddress();
         }
@@ -243,7 +245,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
     /**
      * Lists listening TCP sockets from Linux's {@code /proc} (proc(5)). Thread-safe.
      *
-     * @param process the folder of a process under {@code /proc}
+     * @param process the directory of a process under {@code /proc}
      */
     record ListeningSockets(Path process) {
         static final ListeningSockets OF_THIS_PROCESS = new ListeningSockets(Path.of("/proc/self"));
@@ -279,7 +281,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
         }
 
         /**
-         * Returns the sockets of all programs at this port.
+         * Returns the sockets of all processes on this port.
          *
          * @throws IOException if the system doesn't show them
          */

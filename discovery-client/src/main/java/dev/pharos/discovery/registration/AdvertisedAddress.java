@@ -35,13 +35,13 @@ public record AdvertisedAddress(String host, String reason) {
             if (!source.isLoopbackAddress()) {
                 return new AdvertisedAddress(
                         text(source),
-                        "the registry " + registry + " is on this machine, and packets to others leave from "
+                        "the registry " + registry + " is on this machine, and packets to other machines leave from "
                                 + text(source));
             }
         }
         return new AdvertisedAddress(
                 text(InetAddress.getLoopbackAddress()),
-                "no network leads from this machine to others, or to the registry " + registry);
+                "this machine has no route to other machines, and no non-loopback route to the registry " + registry);
     }
 
     /** Whether this machine reaches the registry over loopback, so that all consumers may be here, too. */

@@ -257,9 +257,10 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     public synchronized String problem() {
         return switch (state()) {
             case NO_PORT, REGISTERED -> published.problem();
-            case PENDING, LOST -> isIdTaken() ? "another program has this id" : unconfirmedMessage();
-            case UNCERTAIN -> "the registry at " + access.endpoints() + " does not answer";
-            case REJECTED -> "the registry refuses it: " + key.rejection().orElse("it did so until now");
+            case PENDING, LOST -> isIdTaken() ? "another process has registered this id" : unconfirmedMessage();
+            case UNCERTAIN -> "the registry at " + access.endpoints() + " does not respond";
+            case REJECTED ->
+                "the registry rejects the registration: " + key.rejection().orElse("the cause has just been resolved");
             case CLOSED -> "the registration is closed";
         };
     }
@@ -337,7 +338,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         ServiceInstance next = DiscoveryJsonCodec.requireReadable(change.apply(current));
         if (!next.service().equals(current.service()) || !next.id().equals(current.id())) {
             throw new IllegalArgumentException(
-                    "service and id of an instance cannot change; register another one: " + label);
+                    "cannot change the service or id of " + label + "; register a new instance instead");
         }
         requireOpen();
         published.instance = next;
@@ -473,7 +474,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 written.isDone() ? "its session has ended" : diagnose().join().getMessage();
         if (written.isDone() && !written.isCompletedExceptionally()) {
             CompletableFuture<Void> acknowledged = new ConsumerAckWaiter(written.join(), mode).start();
-            // Callers in other sites get the whole time.
+            // Callers in other sites cannot acknowledge, so wait for the full drain timeout.
             CompletableFuture<Void> isSafe =
                     isExported().thenCompose(isExported -> isExported ? new CompletableFuture<>() : acknowledged);
             Futures.awaitCompletion(isSafe, drainTimeout);
@@ -481,8 +482,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         } else {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "{0} stops without notice, and may get calls until its lease expires;"
-                            + " could not write its status: {1}",
+                    "{0} is stopping without a drain and may receive calls until its lease expires,"
+                            + " because its status could not be written: {1}",
                     label,
                     cause);
         }
@@ -537,13 +538,13 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     }
 
     /**
-     * The instance as it is written to the registry: combines the status that the program set, the health that checks
-     * determined, and whether the port is known. The worst one counts. Not thread-safe.
+     * The instance as it is written to the registry: combines the status that the application set, the health that
+     * checks determined, and whether the port is known. The worst one counts. Not thread-safe.
      */
     private static final class PublishedInstance {
         private static final String NOT_CHECKED = "not checked yet";
 
-        /** With the status that the program set. */
+        /** With the status that the application set. */
         private ServiceInstance instance;
 
         private InstanceStatus health = InstanceStatus.UP;
@@ -577,7 +578,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         }
 
         /**
-         * Returns why the instance gets no calls, or fewer, apart from the program's own status; empty if all is well.
+         * Returns why the instance gets no calls, or fewer, apart from the application's own status, or an empty
+         * string.
          */
         String problem() {
             return isMissingPort() ? portProblem : healthReason;

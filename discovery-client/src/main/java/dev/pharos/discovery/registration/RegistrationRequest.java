@@ -162,7 +162,7 @@ public record RegistrationRequest(
     }
 
     /**
-     * Makes an id. Without a port it is random, since a machine, and even a program, may have several such instances.
+     * Makes an id. Without a port it is random, since a machine, and even a process, may have several such instances.
      */
     private String defaultId(String advertisedHost) {
         return ports.values().stream()

@@ -109,8 +109,8 @@ final class AvailabilityDiagnosisTest {
                 "{\"host\":\"10.0.0.1\",\"ports\":{\"http\":80},\"status\":\"failing\","
                         + "\"metadata\":{\"health\":\"no disk\"}}");
         assertThatThrownBy(() -> call(discovery, "idle"))
-                .hasMessage("no instance of idle takes calls: 2 draining, 1 failing, 1 without a port;"
-                        + " d says: no disk");
+                .hasMessage("no instance of idle is available: 2 draining, 1 failing, 1 without a port;"
+                        + " d reports: no disk");
         assertThat(discovery.service("idle").snapshot().available()).isEmpty();
     }
 
@@ -243,6 +243,6 @@ final class AvailabilityDiagnosisTest {
         assertThatThrownBy(() -> view.awaitPick(Duration.ofMillis(10)))
                 .isInstanceOf(DiscoveryException.class)
                 .hasMessage("waited 10 ms for an instance of stopped:"
-                        + " no instance of stopped takes calls: 1 maintenance");
+                        + " no instance of stopped is available: 1 maintenance");
     }
 }

@@ -111,8 +111,8 @@ final class HealthMonitorTest {
                 HealthCheck.of("deaf", uninterruptible).withInterval(SHORT).withTimeout(Duration.ofMillis(50));
         try (HealthMonitor monitor = HealthMonitor.start(check)) {
             monitor.addListener(states::add);
-            assertThat(states.take().reason()).isEqualTo("deaf: no answer within 50 ms");
-            while (!monitor.state().reason().equals("deaf: the previous run has not ended yet")) {
+            assertThat(states.take().reason()).isEqualTo("deaf: no response within 50 ms");
+            while (!monitor.state().reason().equals("deaf: the previous run has not finished yet")) {
                 Thread.onSpinWait();
             }
             assertThat(runs).hasValue(1);

@@ -99,6 +99,6 @@ final class HealthPublicationTest {
     }
 
     private static boolean hasReason(KeyValue pair) {
-        return read(pair).attributes().metadata().containsValue("cache: has not reported yet");
+        return read(pair).attributes().metadata().containsValue("cache: no report received yet");
     }
 }

@@ -31,7 +31,7 @@ final class ProbeRunTest {
         Queue<Runnable> waiting = new ArrayDeque<>();
         ProbeRun starved = ProbeRun.start(ProbeResult::passing, TIMEOUT, waiting::add);
         ProbeRun later = ProbeRun.start(HANGING, TIMEOUT, executor);
-        assertThat(later.result().join()).isEqualTo(ProbeResult.failing("no answer within 500 ms"));
+        assertThat(later.result().join()).isEqualTo(ProbeResult.failing("no response within 500 ms"));
         waiting.remove().run();
         assertThat(starved.result().join()).isEqualTo(ProbeResult.passing());
     }

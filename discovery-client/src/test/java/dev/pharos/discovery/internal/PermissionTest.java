@@ -97,8 +97,7 @@ final class PermissionTest {
                 ServiceView orders = discovery.service("orders");
                 assertThat(orders.explain().join().reason()).isEqualTo(Reason.PERMISSION_DENIED);
                 assertThatThrownBy(() -> orders.awaitPick(Duration.ofMillis(1)))
-                        .hasMessageContaining(
-                                "does not let the user alice read the keys that begin with discovery/orders/")
+                        .hasMessageContaining("denies the user alice permission to read the prefix discovery/orders/")
                         .hasMessageContaining("etcdctl role grant-permission --prefix ROLE read discovery/orders/")
                         .extracting("reason")
                         .isEqualTo(Reason.PERMISSION_DENIED);
@@ -109,10 +108,12 @@ final class PermissionTest {
                 Registration registration = discovery.register(request);
                 assertThatThrownBy(() -> registration.awaitRegistered(Duration.ofMillis(1)))
                         .hasMessageContaining("waited 1 ms for orders/10.0.0.7:80 to be registered")
-                        .hasMessageContaining("alice read and write the key discovery/orders/instances/10.0.0.7:80")
+                        .hasMessageContaining(
+                                "alice permission to read and write the key discovery/orders/instances/10.0.0.7:80")
                         .hasMessageEndingWith("ROLE readwrite discovery/orders/instances/ --prefix");
                 Await.until(() -> registration.state() == RegistrationState.REJECTED);
-                assertThat(registration.problem()).contains("the registry refuses it", "permission denied");
+                assertThat(registration.problem())
+                        .contains("the registry rejects the registration", "permission denied");
                 assertThat(registration.toString()).contains("orders/10.0.0.7:80");
             }
         }

@@ -119,7 +119,8 @@ final class DiscoveryMetricsTest {
                     .isEqualTo(4);
             assertThat(registry.get("pharos.discovery.age").gauge().value()).isNotNegative();
             assertThat(discovery.health().problems(LIMIT))
-                    .containsExactly("lost: 4 of 4 instances are lost, but kept, since too many were lost at once");
+                    .containsExactly("lost: 4 of 4 instances are lost but kept by self-preservation,"
+                            + " because too many were lost at once");
             acknowledged.join();
             watcher.close();
         }
@@ -159,6 +160,6 @@ final class DiscoveryMetricsTest {
         assertThat(health.isFresh(Duration.ofSeconds(30))).isFalse();
         assertThat(health.isFresh(Duration.ofSeconds(90))).isTrue();
         assertThat(health.problems(Duration.ofSeconds(30)))
-                .isEqualTo(List.of("a: none of 1 instances takes calls", "b: the registry last answered 90 s ago"));
+                .isEqualTo(List.of("a: none of 1 instances is available", "b: the registry last responded 90 s ago"));
     }
 }

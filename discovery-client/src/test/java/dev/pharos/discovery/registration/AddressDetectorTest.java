@@ -150,7 +150,7 @@ final class AddressDetectorTest {
     void without_proc_the_settings_are_used() {
         AddressDetector withoutProc =
                 new AddressDetector(LOCAL_REGISTRY, new ListeningSockets(process.resolve("none")), settings::get);
-        assertThat(withoutProc.detect(REMOTE).problem()).contains("does not show");
+        assertThat(withoutProc.detect(REMOTE).problem()).contains("cannot detect the listening port");
         settings.put("PORT", "8080");
         assertThat(withoutProc.detect(REMOTE).port()).contains(8080);
         assertThat(withoutProc.detect(REMOTE.withPort("http", 80)).problem()).isEmpty();

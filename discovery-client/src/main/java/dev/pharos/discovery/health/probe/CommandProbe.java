@@ -50,7 +50,7 @@ public record CommandProbe(List<String> command) implements Probe {
 
     /**
      * Reads only available output: a blocking read can't be interrupted, and lasts as long as any child process lives.
-     * Reads all of it, since a process blocks if nobody reads its output.
+     * Reads all of it, since a process blocks if its output is not consumed.
      */
     private static String readOutput(Process process) throws IOException, InterruptedException {
         ByteArrayOutputStream beginning = new ByteArrayOutputStream();

@@ -116,7 +116,7 @@ public record HttpProbe(
     }
 
     public HttpProbe withHeader(String name, String value) {
-        HttpRequest copy = HttpRequest.newBuilder(request, (known, its) -> true)
+        HttpRequest copy = HttpRequest.newBuilder(request, (anyName, anyValue) -> true)
                 .setHeader(name, value)
                 .build();
         return new HttpProbe(copy, client, healthyStatuses, degradedStatuses, expectedBody, reportsBody);
@@ -153,7 +153,7 @@ public record HttpProbe(
         } catch (ConnectException unreachable) {
             // The exception has no message.
             return ProbeResult.failing(
-                    "no connection to " + request.uri().getAuthority().replaceFirst(".*@", ""));
+                    "cannot connect to " + request.uri().getAuthority().replaceFirst(".*@", ""));
         } finally {
             body.stop();
         }
@@ -174,6 +174,6 @@ public record HttpProbe(
         }
         return body.contains(expectedBody)
                 ? ProbeResult.passing(status)
-                : ProbeResult.failing(status + " without \"" + expectedBody + "\"" + excerpt);
+                : ProbeResult.failing(status + ", but the body does not contain \"" + expectedBody + "\"" + excerpt);
     }
 }

@@ -15,7 +15,7 @@ public final class SelfReportProbe implements Probe {
     private final LongSupplier clock;
 
     @GuardedBy("this")
-    private ProbeResult latest = ProbeResult.failing("has not reported yet");
+    private ProbeResult latest = ProbeResult.failing("no report received yet");
 
     @GuardedBy("this")
     private long reportedNanos;

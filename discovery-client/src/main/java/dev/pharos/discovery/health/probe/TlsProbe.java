@@ -74,7 +74,7 @@ public record TlsProbe(String host, int port, String serverName, SSLContext cont
             context.init(null, new TrustManager[] {new TrustAllCertificates()}, null);
             return context;
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every JDK knows TLS", impossible);
+            throw new IllegalStateException("cannot create a TLS context", impossible);
         }
     }
 

@@ -92,7 +92,8 @@ final class HttpProbeTest {
         HttpProbe probe = respondingWith(200, "{\"status\":\"DOWN\"}");
         assertThat(probe.withExpectedBody("\"DOWN\"").check().health()).isEqualTo(Health.PASSING);
         assertThat(probe.withExpectedBody("\"UP\"").check())
-                .isEqualTo(ProbeResult.failing("HTTP status 200 without \"\"UP\"\": {\"status\":\"DOWN\"}"));
+                .isEqualTo(ProbeResult.failing(
+                        "HTTP status 200, but the body does not contain \"\"UP\"\": {\"status\":\"DOWN\"}"));
     }
 
     @Test
@@ -156,7 +157,7 @@ final class HttpProbeTest {
         server.stop(0);
         assertThat(probe.check())
                 .isEqualTo(ProbeResult.failing(
-                        "no connection to 127.0.0.1:" + server.getAddress().getPort()));
+                        "cannot connect to 127.0.0.1:" + server.getAddress().getPort()));
     }
 
     @Test

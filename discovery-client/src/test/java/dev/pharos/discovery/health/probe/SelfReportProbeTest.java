@@ -17,7 +17,7 @@ final class SelfReportProbeTest {
 
     @Test
     void it_fails_before_the_first_report() {
-        assertThat(probe.check()).isEqualTo(ProbeResult.failing("has not reported yet"));
+        assertThat(probe.check()).isEqualTo(ProbeResult.failing("no report received yet"));
     }
 
     @Test
