@@ -13,7 +13,7 @@
   <artifactId>pharos-samples</artifactId>
 
   <name>Pharos Samples</name>
-  <description>One small program for each idea, to run and to copy from.</description>
+  <description>Small applications that each show one feature, to run and to copy from.</description>
 
   <properties>
     <!-- Most samples contain resources that are only closed at the end, which the lint "try" would report. -->

@@ -29,7 +29,7 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-openfeign</artifactId>
     </dependency>
-    <!-- With this, Spring Cloud repeats a GET on another instance if one has crashed. -->
+    <!-- With this library, Spring Cloud retries a GET on another instance if an instance has crashed. -->
     <dependency>
       <groupId>org.springframework.retry</groupId>
       <artifactId>spring-retry</artifactId>

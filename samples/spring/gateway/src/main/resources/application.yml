@@ -9,7 +9,7 @@ spring:
           discovery:
             locator:
               enabled: true
-          # Repeats a GET if its instance has crashed.
+          # Retries a GET if its instance has crashed.
           default-filters:
             - name: Retry
               args:

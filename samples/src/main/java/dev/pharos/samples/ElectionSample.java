@@ -8,7 +8,7 @@ import dev.pharos.recipes.election.Leadership;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
 
-/** Campaigns in an election, and writes only while this program leads. */
+/** Campaigns in an election, and writes only while this process is the leader. */
 public final class ElectionSample {
     private ElectionSample() {}
 
@@ -21,13 +21,13 @@ public final class ElectionSample {
                 Session session = Session.openRecovering(client, Duration.ofSeconds(10))) {
             Election election = Election.of(session, "planner/leader");
             try (Leadership leadership =
-                    election.campaign("this program", Duration.ofSeconds(30)).orElseThrow()) {
+                    election.campaign("candidate 1", Duration.ofSeconds(30)).orElseThrow()) {
                 Txn plan = Txn.when(leadership.guard()).then(Put.of("planner/plan", "work until noon"));
                 System.out.println(
                         "written by the leader: " + client.kv().commit(plan).succeeded());
                 leadership.resign();
                 System.out.println(
-                        "written after that: " + client.kv().commit(plan).succeeded());
+                        "written after resigning: " + client.kv().commit(plan).succeeded());
             }
         }
     }

@@ -7,7 +7,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.KeyValue;
 
-/** Writes and reads keys, and changes a key only if nobody else has changed it. */
+/** Writes and reads keys, and changes a key only if no other client has changed it. */
 public final class KvSample {
     private KvSample() {}
 

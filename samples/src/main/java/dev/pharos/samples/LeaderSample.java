@@ -10,7 +10,7 @@ import dev.pharos.recipes.session.Session;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
-/** Lets one of several programs work: until the work is done, or until the program is closed. */
+/** Elects one of several processes as the leader, either for one task or until it leaves the election. */
 public final class LeaderSample {
     private LeaderSample() {}
 
@@ -23,7 +23,7 @@ public final class LeaderSample {
                 Session session = Session.openRecovering(client, Duration.ofSeconds(10))) {
             Election election = Election.of(session, "cleaner/leader");
             CountDownLatch done = new CountDownLatch(1);
-            try (LeaderSelector selector = LeaderSelector.of(election, "program 1", leadership -> {
+            try (LeaderSelector selector = LeaderSelector.of(election, "candidate 1", leadership -> {
                 Txn cleaning = Txn.when(leadership.guard()).then(Put.of("cleaner/last", "today"));
                 System.out.println("cleaned: " + client.kv().commit(cleaning).succeeded());
                 done.countDown();
@@ -32,7 +32,7 @@ public final class LeaderSample {
                 done.await();
             }
 
-            try (LeaderLatch latch = LeaderLatch.of(election, "program 2")) {
+            try (LeaderLatch latch = LeaderLatch.of(election, "candidate 2")) {
                 latch.start();
                 latch.await();
                 System.out.println("leader until closed: " + latch.hasLeadership());

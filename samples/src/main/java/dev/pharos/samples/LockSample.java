@@ -7,7 +7,7 @@ import dev.pharos.recipes.lock.DistributedLock;
 import dev.pharos.recipes.lock.LockHandle;
 import java.time.Duration;
 
-/** Writes under a lock. If the program has lost the lock, nothing is written. */
+/** Writes under a lock. If the process has lost the lock, nothing is written. */
 public final class LockSample {
     private LockSample() {}
 

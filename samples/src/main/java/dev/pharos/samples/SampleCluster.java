@@ -18,8 +18,8 @@ final class SampleCluster {
             sample.run(endpoints);
             return;
         }
-        try (TemporaryDirectory folder = TemporaryDirectory.create("pharos-sample");
-                LocalCluster cluster = LocalCluster.start(folder.path())) {
+        try (TemporaryDirectory directory = TemporaryDirectory.create("pharos-sample");
+                LocalCluster cluster = LocalCluster.start(directory.path())) {
             sample.run(cluster.clientUrl());
         }
     }

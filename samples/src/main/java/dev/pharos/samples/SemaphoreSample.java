@@ -6,7 +6,7 @@ import dev.pharos.recipes.lock.LockHandle;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
 
-/** Lets at most two programs use a resource at a time. */
+/** Lets at most two processes use a resource at a time. */
 public final class SemaphoreSample {
     private SemaphoreSample() {}
 

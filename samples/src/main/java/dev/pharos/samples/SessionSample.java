@@ -8,7 +8,7 @@ import dev.pharos.recipes.session.Session;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
-/** Keeps a key that shows that this program runs. It is written again after a lost lease. */
+/** Maintains a key that shows that this process is running, and recreates the key after a lost lease. */
 public final class SessionSample {
     private SessionSample() {}
 
@@ -37,7 +37,7 @@ public final class SessionSample {
                         "exists again: " + client.kv().get("alive/worker-7").isPresent());
             }
             System.out.println(
-                    "exists after the end: " + client.kv().get("alive/worker-7").isPresent());
+                    "exists after close: " + client.kv().get("alive/worker-7").isPresent());
         }
     }
 }

@@ -1,4 +1,6 @@
-/** One small program for each feature, to run and to copy from. The code in the documentation is taken from here. */
+/**
+ * One small application for each feature, to run and to copy from. The code in the documentation is taken from here.
+ */
 @NullMarked
 package dev.pharos.samples;
 

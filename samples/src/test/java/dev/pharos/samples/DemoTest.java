@@ -64,7 +64,7 @@ final class DemoTest {
         Process demo = demo("--plain");
         List<ProcessHandle> children = List.of();
         try (BufferedReader output = demo.inputReader()) {
-            assertThat(output.readLine()).endsWith("three members start");
+            assertThat(output.readLine()).endsWith("starting three members");
             children = demo.descendants().toList();
             assertThat(children).hasSizeGreaterThanOrEqualTo(3);
             demo.destroyForcibly().waitFor();

@@ -31,9 +31,9 @@ final class SamplesTest {
             WatchSample::main, List.of("config/colour = red", "config/colour = green", "config/colour deleted"),
             LockSample::main, List.of("all is well"),
             SemaphoreSample::main, List.of("two permits acquired: true", "a third must wait: true"),
-            SessionSample::main, List.of("exists: true", "exists again: true", "exists after the end: false"),
+            SessionSample::main, List.of("exists: true", "exists again: true", "exists after close: false"),
             QueueSample::main, List.of("booked coffee", "booked tea"),
-            ElectionSample::main, List.of("written by the leader: true", "written after that: false"),
+            ElectionSample::main, List.of("written by the leader: true", "written after resigning: false"),
             LeaderSample::main, List.of("cleaned: true", "leader until closed: true"),
             TopicSample::main, List.of("the ship has left", "the ship has arrived"));
 

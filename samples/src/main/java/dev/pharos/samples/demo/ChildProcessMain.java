@@ -10,15 +10,16 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Main class of the demo's child processes. It runs one {@link Part}, and ends when the demo has ended, even if that
- * was killed: standard input is a pipe that the demo holds open, and the operating system closes it with the process.
+ * Main class of the demo's child processes. It runs one {@link Part}, and exits when the demo has exited, even if the
+ * demo was killed: standard input is a pipe that the demo holds open, and the operating system closes it with the
+ * process.
  */
 final class ChildProcessMain {
     private static final long TIMEOUT_SECONDS = 20;
 
     private ChildProcessMain() {}
 
-    /** The programs that the demo runs as child processes. */
+    /** The components that the demo runs as child processes. */
     enum Part {
         MEMBER(ServerMain::main),
         AGENT(AgentMain::main),

@@ -38,14 +38,14 @@ final class ClusterProcesses implements AutoCloseable {
         }
     }
 
-    private final Path folder;
+    private final Path directory;
     private final List<Member> members;
     private final Map<String, JavaProcess> running = new ConcurrentHashMap<>();
     private final Client client;
 
     /** Starts the members without waiting for them. */
-    ClusterProcesses(Path folder, String... names) {
-        this.folder = folder;
+    ClusterProcesses(Path directory, String... names) {
+        this.directory = directory;
         this.members = Stream.of(names).map(Member::create).toList();
         this.client = Client.connect(endpoints());
         members.forEach(this::start);
@@ -75,13 +75,13 @@ final class ClusterProcesses implements AutoCloseable {
                 .collect(Collectors.joining(","));
         List<String> flags = List.of(
                 "--name=" + member.name(),
-                "--data-dir=" + folder.resolve(member.name()),
+                "--data-dir=" + directory.resolve(member.name()),
                 "--listen-client-urls=" + member.clientUrl(),
                 "--advertise-client-urls=" + member.clientUrl(),
                 "--listen-peer-urls=" + member.peerUrl(),
                 "--initial-advertise-peer-urls=" + member.peerUrl(),
                 "--initial-cluster=" + all);
-        running.put(member.name(), JavaProcess.start(Part.MEMBER, member.name(), folder, flags));
+        running.put(member.name(), JavaProcess.start(Part.MEMBER, member.name(), directory, flags));
     }
 
     /** Starts the members that were killed. */
@@ -89,7 +89,7 @@ final class ClusterProcesses implements AutoCloseable {
         members.stream().filter(member -> !running.containsKey(member.name())).forEach(this::start);
     }
 
-    /** Waits until all members know a leader. */
+    /** Waits until all members have a leader. */
     void awaitAll(ReadinessWait wait) throws InterruptedException {
         wait.awaitReady(() -> roles().entrySet().stream()
                 .filter(member -> member.getValue() == MemberRole.WAITING)
@@ -98,7 +98,7 @@ final class ClusterProcesses implements AutoCloseable {
                 .toList());
     }
 
-    /** Waits until all members know a leader, and kills it. */
+    /** Waits until all members have a leader, and kills the leader. */
     String killLeader(ReadinessWait wait) throws InterruptedException {
         Optional<String> leader = Optional.empty();
         while (leader.isEmpty()) {
@@ -149,7 +149,7 @@ final class ClusterProcesses implements AutoCloseable {
     enum MemberRole {
         LEADER,
         FOLLOWER,
-        /** The process runs, but doesn't answer yet or knows no leader. */
+        /** The process is running, but does not respond yet or has no leader. */
         WAITING,
         KILLED
     }

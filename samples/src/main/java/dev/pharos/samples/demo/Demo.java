@@ -66,14 +66,14 @@ public final class Demo {
     /** Returns the number of failed calls. */
     private static long run(DemoOptions options) {
         EventLog log = new EventLog(options.isLive() ? line -> {} : System.out::println);
-        try (TemporaryDirectory folder = TemporaryDirectory.create("pharos-demo");
-                ClusterProcesses cluster = new ClusterProcesses(folder.path(), "m1", "m2", "m3");
+        try (TemporaryDirectory directory = TemporaryDirectory.create("pharos-demo");
+                ClusterProcesses cluster = new ClusterProcesses(directory.path(), "m1", "m2", "m3");
                 DiscoveryClient discovery = DiscoveryClient.connect(cluster.endpoints());
                 ServiceProcesses shop =
-                        new ServiceProcesses(discovery.service("shop"), "shop-", Part.SHOP, cluster, folder.path());
-                ServiceProcesses stock =
-                        new ServiceProcesses(discovery.service("stock"), "stock-", Part.STOCK, cluster, folder.path());
-                Frontend frontend = createFrontend(options, cluster, discovery, folder.path());
+                        new ServiceProcesses(discovery.service("shop"), "shop-", Part.SHOP, cluster, directory.path());
+                ServiceProcesses stock = new ServiceProcesses(
+                        discovery.service("stock"), "stock-", Part.STOCK, cluster, directory.path());
+                Frontend frontend = createFrontend(options, cluster, discovery, directory.path());
                 TerminalScreen screen = new TerminalScreen()) {
             DemoComponents components = new DemoComponents(cluster, shop, stock, frontend, log);
             if (options.isLive()) {
@@ -93,9 +93,9 @@ public final class Demo {
     }
 
     private static Frontend createFrontend(
-            DemoOptions options, ClusterProcesses cluster, DiscoveryClient discovery, Path folder) {
+            DemoOptions options, ClusterProcesses cluster, DiscoveryClient discovery, Path directory) {
         return options.hasHaproxy()
-                ? HaproxyFrontend.start(cluster, discovery, folder)
+                ? HaproxyFrontend.start(cluster, discovery, directory)
                 : new Frontend.DirectFrontend(ShopClient.discovering(discovery));
     }
 }

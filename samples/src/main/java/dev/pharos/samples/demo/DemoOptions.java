@@ -22,12 +22,12 @@ record DemoOptions(int rounds, boolean isLive, boolean hasHaproxy, boolean hasSi
     static final String USAGE = "usage: pharos demo [--haproxy | --sites] [--rounds N] [--plain]";
 
     static final String HELP = """
-            Shows two services that stay available while members of the registry and instances are killed.
+            Shows two services that stay available while Pharos members and service instances are killed.
 
               --haproxy    put HAProxy between the client and the services, and show its traffic
-              --sites      instead, show calls move to a second site and return; one round by default
+              --sites      instead, show calls failing over to a second site and back; one round by default
               --rounds N   stop after N rounds; the exit status is 1 if a call has failed
-              --plain      print events instead of a page that is redrawn; the default without a terminal""";
+              --plain      print an event log instead of the status page; the default without a terminal""";
 
     /**
      * Parses the arguments.

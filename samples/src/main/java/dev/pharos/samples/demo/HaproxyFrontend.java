@@ -48,11 +48,11 @@ final class HaproxyFrontend implements Frontend {
                 .findFirst();
     }
 
-    /** Starts it without waiting. */
-    static HaproxyFrontend start(ClusterProcesses cluster, DiscoveryClient discovery, Path folder) {
+    /** Starts HAProxy without waiting. */
+    static HaproxyFrontend start(ClusterProcesses cluster, DiscoveryClient discovery, Path directory) {
         Path installed = installed().orElseThrow();
         URI address = URI.create(ClusterProcesses.freeUrl());
-        Path homeDirectory = folder.resolve("haproxy");
+        Path homeDirectory = directory.resolve("haproxy");
         List<String> arguments = List.of(
                 "--home=" + homeDirectory,
                 "--exec=" + installed,
@@ -64,7 +64,7 @@ final class HaproxyFrontend implements Frontend {
                 "--set=stats=" + URI.create(ClusterProcesses.freeUrl()).getAuthority());
         return new HaproxyFrontend(
                 discovery,
-                JavaProcess.start(Part.HAPROXY, "haproxy-template", folder, arguments),
+                JavaProcess.start(Part.HAPROXY, "haproxy-template", directory, arguments),
                 ControlSocket.ofWorker(
                         homeDirectory.resolve("haproxy-stats.sock").toString()),
                 ShopClient.at(address));
@@ -91,7 +91,7 @@ final class HaproxyFrontend implements Frontend {
                 .toList();
     }
 
-    /** The statistics of the shop's servers; empty while HAProxy doesn't answer. */
+    /** The statistics of the shop's servers; empty while HAProxy doesn't respond. */
     private Stream<String[]> servers() {
         try {
             return stats.ask("show stat shop 4 -1", TIMEOUT)
@@ -107,7 +107,7 @@ final class HaproxyFrontend implements Frontend {
     public void close() {
         client.close();
         try {
-            process.end();
+            process.stop();
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }

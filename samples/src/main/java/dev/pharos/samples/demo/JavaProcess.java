@@ -12,13 +12,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A Java program from this class path in its own process, which ends with this one.
+ * A child JVM with this class path, which exits together with this process.
  *
  * @param name for messages
  * @param log file with its output
  */
 record JavaProcess(String name, Process process, Path log) implements AutoCloseable {
-    /** A terminal sends Ctrl-C to all of its processes. Only the demo should receive it, and end the others. */
+    /** A terminal sends Ctrl-C to all of its processes. Only the demo should receive it, and stop the others. */
     private static final List<String> IGNORE_CTRL_C = List.of("sh", "-c", "trap '' INT; exec \"$0\" \"$@\"");
 
     private static final List<String> JAVA = List.of(
@@ -37,12 +37,12 @@ record JavaProcess(String name, Process process, Path log) implements AutoClosea
     private static final int SUMMARY_LENGTH = 50;
     private static final Pattern MESSAGE = Pattern.compile("\"msg\":\"([^\"]*)\"");
 
-    static JavaProcess start(Part part, String name, Path folder, List<String> arguments) {
+    static JavaProcess start(Part part, String name, Path directory, List<String> arguments) {
         List<String> command = new ArrayList<>(IGNORE_CTRL_C);
         command.addAll(JAVA);
         command.add(part.name());
         command.addAll(arguments);
-        Path log = folder.resolve(name + ".log");
+        Path log = directory.resolve(name + ".log");
         try {
             Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
@@ -86,8 +86,8 @@ record JavaProcess(String name, Process process, Path log) implements AutoClosea
         }
     }
 
-    /** Ends the process with SIGTERM, and waits until it has exited. */
-    void end() throws InterruptedException {
+    /** Stops the process with SIGTERM, and waits until it has exited. */
+    void stop() throws InterruptedException {
         process.destroy();
         process.waitFor();
     }

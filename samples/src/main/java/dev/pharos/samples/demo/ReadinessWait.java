@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Waits until processes are ready, which can take long on a busy machine. It logs every ten seconds which ones aren't,
- * and gives up after ten minutes.
+ * Waits until processes are ready, which can take long on a busy machine. It logs every ten seconds which processes are
+ * not ready, and fails after ten minutes.
  */
 record ReadinessWait(EventLog log) {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -34,8 +34,8 @@ record ReadinessWait(EventLog log) {
         while (!pending.isEmpty()) {
             long now = System.nanoTime();
             if (now - start > TIMEOUT.toNanos()) {
-                throw new DemoFailedException("after " + TIMEOUT.toMinutes()
-                        + " minutes, these processes are not ready: " + String.join("; ", pending));
+                throw new DemoFailedException("these processes are still not ready after " + TIMEOUT.toMinutes()
+                        + " minutes: " + String.join("; ", pending));
             }
             if (now - loggedAt > LOG_INTERVAL.toNanos()) {
                 loggedAt = now;

@@ -27,9 +27,9 @@ record Scenario(DemoComponents components, Duration pause) {
      * this is faster.
      */
     private void start() throws InterruptedException {
-        log("three members start");
+        log("starting three members");
         components.cluster().awaitAll(newWait());
-        log("two instances of shop and three of stock start");
+        log("starting two instances of shop and three instances of stock");
         components.shop().view().addListener(new InstanceChangeLogger(components.log()));
         components.stock().view().addListener(new InstanceChangeLogger(components.log()));
         components.shop().start(SHOP_INSTANCES);

@@ -11,13 +11,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The instances of one service, each in its own process. One thread starts and ends them; other threads may read. */
+/** The instances of one service, each in its own process. One thread starts and stops them; other threads may read. */
 final class ServiceProcesses implements AutoCloseable {
     private final ServiceView view;
     private final String idPrefix;
     private final Part part;
     private final ClusterProcesses cluster;
-    private final Path folder;
+    private final Path directory;
     /** The running processes by their numbers, oldest first. */
     private final ConcurrentSkipListMap<Integer, JavaProcess> running = new ConcurrentSkipListMap<>();
 
@@ -26,14 +26,14 @@ final class ServiceProcesses implements AutoCloseable {
     /**
      * Creates a service without instances.
      *
-     * @param part a program whose arguments are its id and the endpoints of the registry
+     * @param part a component whose arguments are its id and the endpoints of the registry
      */
-    ServiceProcesses(ServiceView view, String idPrefix, Part part, ClusterProcesses cluster, Path folder) {
+    ServiceProcesses(ServiceView view, String idPrefix, Part part, ClusterProcesses cluster, Path directory) {
         this.view = view;
         this.idPrefix = idPrefix;
         this.part = part;
         this.cluster = cluster;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     ServiceView view() {
@@ -51,7 +51,7 @@ final class ServiceProcesses implements AutoCloseable {
             String id = id(started);
             List<String> arguments =
                     Stream.concat(Stream.of(id), Stream.of(cluster.endpoints())).toList();
-            running.put(started, JavaProcess.start(part, id, folder, arguments));
+            running.put(started, JavaProcess.start(part, id, directory, arguments));
         }
     }
 
@@ -75,9 +75,9 @@ final class ServiceProcesses implements AutoCloseable {
         return id(oldest.getKey());
     }
 
-    /** Ends the oldest instance with SIGTERM, and waits until it has finished its calls and exited. */
+    /** Stops the oldest instance with SIGTERM, and waits until it has finished its calls and exited. */
     void drainOldest() throws InterruptedException {
-        running.firstEntry().getValue().end();
+        running.firstEntry().getValue().stop();
         running.pollFirstEntry();
     }
 

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The demo with two sites, a and b. Each has a registry and two instances of {@code stock}. An agent of b imports from
- * a, and a program in b calls the service while its instances there are killed and replaced.
+ * a, and a client in b calls the service while the instances in b are killed and replaced.
  */
 final class SitesScenario {
     private static final String SERVICE = "stock";
@@ -34,12 +34,12 @@ final class SitesScenario {
 
     /** Returns the number of failed calls. */
     long play(int rounds) {
-        log.add("the sites a and b start, each with a registry of its own");
-        try (TemporaryDirectory folder = TemporaryDirectory.create("pharos-demo");
-                Site a = new Site("a", folder.path());
-                Site b = new Site("b", folder.path());
+        log.add("starting sites a and b, each with its own registry");
+        try (TemporaryDirectory directory = TemporaryDirectory.create("pharos-demo");
+                Site a = new Site("a", directory.path());
+                Site b = new Site("b", directory.path());
                 JavaProcess agent =
-                        JavaProcess.start(Part.AGENT, "agent", folder.path(), agentFlags(a, b, folder.path()))) {
+                        JavaProcess.start(Part.AGENT, "agent", directory.path(), agentFlags(a, b, directory.path()))) {
             a.start(Map.of("export", "true"));
             b.start(Map.of("failover", "a", "min-instances", "2", "return-time", "8s"));
             ServiceView view = b.discovery.service(SERVICE);
@@ -49,7 +49,8 @@ final class SitesScenario {
                             == 2
                     ? List.of()
                     : List.of(agent.progress()));
-            log.add("b imports from a; the console of b is at " + b.cluster.endpoints()[0] + "/ui/#/sites");
+            log.add("site b imports from site a; the console of site b is at "
+                    + b.cluster.endpoints()[0] + "/ui/#/sites");
             ManagedChannel channel = GrpcDiscovery.channel(b.discovery, SERVICE)
                     .usePlaintext()
                     .defaultServiceConfig(StockService.RETRY_CONFIG)
@@ -68,13 +69,13 @@ final class SitesScenario {
         return failures;
     }
 
-    private static List<String> agentFlags(Site a, Site b, Path folder) {
+    private static List<String> agentFlags(Site a, Site b, Path directory) {
         return List.of(
                 "--site=b",
                 "--endpoints=" + b.cluster.endpoints()[0],
                 "--import=a=" + a.cluster.endpoints()[0],
-                "--data-dir=" + folder.resolve("agent"),
-                "--services-dir=" + folder.resolve("services.d"),
+                "--data-dir=" + directory.resolve("agent"),
+                "--services-dir=" + directory.resolve("services.d"),
                 "--dns-addr=off",
                 "--http-addr=off",
                 "--listen-addr=off");
@@ -82,11 +83,11 @@ final class SitesScenario {
 
     private void runRound(Site b, ServiceView view, Channel channel) throws InterruptedException {
         callUntil(view, channel, 1);
-        log.add(b.instances.killOldest() + " killed; b needs two instances for all its calls");
+        log.add(b.instances.killOldest() + " killed; site b needs two instances to handle all its calls");
         callUntil(view, channel, 0.5);
-        log.add(b.instances.killOldest() + " killed; all calls go to a");
+        log.add(b.instances.killOldest() + " killed; all calls go to site a");
         callUntil(view, channel, 0);
-        log.add("two new instances start in b, and the calls return slowly");
+        log.add("starting two new instances in site b; the calls return gradually");
         b.instances.start(INSTANCES);
         callUntil(view, channel, 1);
     }
@@ -99,30 +100,31 @@ final class SitesScenario {
             callForASecond(channel);
             seconds = isReached ? seconds + 1 : 0;
             if (System.nanoTime() - deadline > 0) {
-                throw new DemoFailedException("after ten minutes, the calls still go to " + view.sites());
+                throw new DemoFailedException(
+                        "the calls did not reach the expected distribution within ten minutes: " + view.sites());
             }
         }
     }
 
     private void callForASecond(Channel channel) throws InterruptedException {
-        int here = 0;
-        int there = 0;
+        int localCalls = 0;
+        int remoteCalls = 0;
         for (long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(1); System.nanoTime() - end < 0; calls++) {
             try {
                 if (StockService.find(channel, "anchor", CallOptions.DEFAULT.withWaitForReady())
                         .contains(SERVICE + "-b")) {
-                    here++;
+                    localCalls++;
                 } else {
-                    there++;
+                    remoteCalls++;
                 }
             } catch (StatusRuntimeException failure) {
                 failures += Thread.currentThread().isInterrupted() ? 0 : 1;
             }
             Thread.sleep(CALL_PAUSE_MILLIS);
         }
-        int bar = Math.round(20f * here / Math.max(1, here + there));
+        int bar = Math.round(20f * localCalls / Math.max(1, localCalls + remoteCalls));
         log.add("  calls from b: %3d to b [%s%s] %3d to a"
-                .formatted(here, "b".repeat(bar), "a".repeat(20 - bar), there));
+                .formatted(localCalls, "b".repeat(bar), "a".repeat(20 - bar), remoteCalls));
     }
 
     /** A registry of one member, and the instances that register there. */
@@ -132,12 +134,12 @@ final class SitesScenario {
         final DiscoveryClient discovery;
         final ServiceProcesses instances;
 
-        Site(String name, Path folder) {
-            cluster = new ClusterProcesses(folder, name);
+        Site(String name, Path directory) {
+            cluster = new ClusterProcesses(directory, name);
             client = Client.connect(cluster.endpoints());
             discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults().withSite(name));
             instances = new ServiceProcesses(
-                    discovery.service(SERVICE, name), SERVICE + "-" + name, Part.STOCK, cluster, folder);
+                    discovery.service(SERVICE, name), SERVICE + "-" + name, Part.STOCK, cluster, directory);
         }
 
         void start(Map<String, String> settings) throws InterruptedException {

@@ -10,7 +10,7 @@ import java.util.StringJoiner;
 record StatusPage(DemoComponents components) {
     String text() {
         StringJoiner page = new StringJoiner("\n", "", "\n");
-        page.add(components.client() + "   (Ctrl-C ends)").add("").add("registry");
+        page.add(components.client() + "   (press Ctrl-C to stop)").add("").add("registry");
         components
                 .cluster()
                 .roles()

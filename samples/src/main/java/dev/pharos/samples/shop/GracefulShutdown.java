@@ -2,11 +2,11 @@ package dev.pharos.samples.shop;
 
 import java.util.concurrent.CountDownLatch;
 
-/** Runs a program until it gets SIGTERM or Ctrl-C, and then closes its resources in order. */
+/** Runs an application until it gets SIGTERM or Ctrl-C, and then closes its resources in order. */
 final class GracefulShutdown {
     private GracefulShutdown() {}
 
-    /** Blocks until the program is asked to end. The resources are closed one after the other. */
+    /** Blocks until the process is asked to stop. The resources are closed one after the other. */
     static void closeOnExit(AutoCloseable... resources) throws InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             for (AutoCloseable resource : resources) {

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Calls {@code shop} in a loop, and counts the calls, the failures, and the instances that answered. Thread-safe. */
+/** Calls {@code shop} in a loop, and counts the calls, the failures, and the instances that responded. Thread-safe. */
 public final class ShopClient implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(5);
     private static final int OK = 200;
@@ -22,7 +22,7 @@ public final class ShopClient implements AutoCloseable {
     private final HttpClient http;
     private final HttpRequest request;
     private final Thread thread = new Thread(this::callInLoop, "shop-client");
-    private final Map<String, Integer> answersByInstance = new HashMap<>();
+    private final Map<String, Integer> responsesByInstance = new HashMap<>();
     /** When the rates were last read, on the monotonic clock. */
     private long ratesReadAt = System.nanoTime();
 
@@ -84,25 +84,27 @@ public final class ShopClient implements AutoCloseable {
         }
     }
 
-    private synchronized void count(boolean isSuccessful, String answer) {
+    private synchronized void count(boolean isSuccessful, String response) {
         if (closed) {
             return;
         }
         calls++;
         if (isSuccessful) {
-            INSTANCE.matcher(answer).results().forEach(name -> answersByInstance.merge(name.group(), 1, Integer::sum));
+            INSTANCE.matcher(response)
+                    .results()
+                    .forEach(name -> responsesByInstance.merge(name.group(), 1, Integer::sum));
         } else {
             failures++;
-            lastFailure = answer;
+            lastFailure = response;
         }
     }
 
-    /** Answers per second of each instance since the last call of this method. */
+    /** Responses per second of each instance since the last call of this method. */
     public synchronized Map<String, Long> takeRates() {
         double seconds = (System.nanoTime() - ratesReadAt) / 1e9;
         Map<String, Long> rates = new HashMap<>();
-        answersByInstance.forEach((name, count) -> rates.put(name, Math.round(count / seconds)));
-        answersByInstance.clear();
+        responsesByInstance.forEach((name, count) -> rates.put(name, Math.round(count / seconds)));
+        responsesByInstance.clear();
         ratesReadAt = System.nanoTime();
         return rates;
     }
@@ -115,7 +117,7 @@ public final class ShopClient implements AutoCloseable {
     @Override
     public synchronized String toString() {
         String summary = calls + " calls, " + failures + " failed";
-        return failures == 0 ? summary : summary + ", the last one with: " + lastFailure;
+        return failures == 0 ? summary : summary + ", last failure: " + lastFailure;
     }
 
     /** Stops calling. The counters stay. */

@@ -38,7 +38,7 @@ public final class ShopServer {
         System.setProperty("sun.net.httpserver.nodelay", "true");
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/anchor", exchange -> handleOrder(exchange, id, stock));
-        server.createContext("/health", exchange -> respond(exchange, OK, "well"));
+        server.createContext("/health", exchange -> respond(exchange, OK, "healthy"));
         server.setExecutor(Executors.newCachedThreadPool());
         server.start();
         int port = server.getAddress().getPort();

@@ -1,5 +1,5 @@
 /**
- * Two services and a client that find each other by name: {@code shop} speaks HTTP and calls {@code stock} over gRPC.
+ * Two services and a client that find each other by name: {@code shop} serves HTTP and calls {@code stock} over gRPC.
  *
  * <pre>
  *   ShopClient --HTTP, "shop"--&gt; ShopServer --gRPC, "stock"--&gt; StockServer
