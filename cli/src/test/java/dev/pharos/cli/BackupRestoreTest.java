@@ -152,9 +152,9 @@ final class BackupRestoreTest {
                 assertThat(former).isGreaterThan(before);
             }
         }
-        assertThat(cluster.succeed("backup verify --from " + backup)).contains("The cluster had the same");
+        assertThat(cluster.succeed("backup verify --from " + backup)).contains("This matches the cluster");
         assertThat(reject("--to " + (revisions.get(59) + 2)))
-                .contains("doesn't go that far", "use --to " + (revisions.get(59) + 1));
+                .contains("ends before that point", "use --to " + (revisions.get(59) + 1));
     }
 
     @Test
@@ -193,7 +193,7 @@ final class BackupRestoreTest {
         try {
             Await.until(() -> Files.exists(backup.resolve("latest")));
             cluster.withUsers();
-            awaitLog("requires a login that this backup does not have yet");
+            awaitLog("requires authentication, and the backup is not logged in");
         } finally {
             process.destroyForcibly().waitFor();
         }
@@ -210,7 +210,7 @@ final class BackupRestoreTest {
                         "AWS_ACCESS_KEY_ID", "id",
                         "AWS_SECRET_ACCESS_KEY", "secret"));
         try {
-            awaitLog("keeps trying");
+            awaitLog("is behind and will retry");
             // The backup listens for signals from its second attempt on.
             try (ServerSocket bucket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 bucket.setSoTimeout((int) Await.TIMEOUT.toMillis());
@@ -284,7 +284,7 @@ final class BackupRestoreTest {
     }
 
     @Test
-    void a_missing_damaged_or_foreign_piece_names_the_latest_moment() throws Exception {
+    void a_missing_damaged_or_foreign_file_names_the_latest_moment() throws Exception {
         backUp("");
         long sound = put("a", "1");
         backUp("");
@@ -311,9 +311,9 @@ final class BackupRestoreTest {
         assertThat(reject(""))
                 .contains(last.getFileName() + ", or the snapshot before it, is missing", "use --to " + (sound + 1));
         Files.delete(backup.resolve("latest"));
-        assertThat(reject("")).contains("latest is missing", "use --to " + (sound + 1));
+        assertThat(reject("")).contains("'latest' is missing", "use --to " + (sound + 1));
         damage(files("snapshots").get(0));
-        assertThat(reject("--to " + sound)).contains("No snapshot before it can be read");
+        assertThat(reject("--to " + sound)).contains("No snapshot from before that point is readable");
         backUp("--snapshot-now");
         assertThat(cluster.succeed("backup verify --from " + backup)).contains("revision " + (sound + 2));
     }
@@ -325,7 +325,7 @@ final class BackupRestoreTest {
             backUp("");
         }
         Files.delete(files("changes").get(files("changes").size() - 2));
-        assertThat(cluster.run("backup --once --to " + backup).err()).contains("starting again with a snapshot");
+        assertThat(cluster.run("backup --once --to " + backup).err()).contains("taking a new snapshot");
         assertThat(list()).hasSize(2);
 
         Path own = backup;
@@ -360,7 +360,7 @@ final class BackupRestoreTest {
         cluster.member(1).start();
         put("a", "2");
         backUp("");
-        assertThat(tryRestore("--to " + revision).err()).contains("users or roles changed at an unknown moment");
+        assertThat(tryRestore("--to " + revision).err()).contains("users or roles changed at an unknown time");
         assertThat(tryRestore("").err()).isEmpty();
     }
 
@@ -373,8 +373,8 @@ final class BackupRestoreTest {
         backUp(key);
         assertThat(cluster.succeed("backup verify --from " + backup + " " + key))
                 .contains("1 keys");
-        assertThat(reject("")).contains("is encrypted; give its key");
-        assertThat(reject(other)).contains("another key");
+        assertThat(reject("")).contains("is encrypted; specify its key");
+        assertThat(reject(other)).contains("a different key");
         assertThat(cluster.run("backup --once --to " + backup).err()).contains("cannot continue");
         damage(files("changes").get(files("changes").size() - 1));
         assertThat(reject(key)).contains("damaged");
@@ -388,7 +388,7 @@ final class BackupRestoreTest {
         client.kv().compact(put("a", "3"));
         backUp("");
         assertThat(cluster.succeed("backup list --from " + backup).lines()).hasSize(3);
-        assertThat(reject("--to " + skipped)).contains("has a gap at that moment", "use --to " + first);
+        assertThat(reject("--to " + skipped)).contains("has a gap at that point", "use --to " + first);
         assertThat(cluster.succeed("backup verify --from " + backup)).contains("revision " + (skipped + 1));
 
         Path oldest = files("snapshots").get(0);
@@ -397,10 +397,10 @@ final class BackupRestoreTest {
             backUp("--snapshot-interval 1s --retention 1s");
             return !Files.exists(oldest) && files("snapshots").size() > 1;
         });
-        assertThat(reject("--to " + first)).containsPattern("it begins with revision|only the revisions from");
+        assertThat(reject("--to " + first)).containsPattern("the backup begins at revision|only the revisions from");
         damage(files("snapshots").get(files("snapshots").size() - 1));
         assertThat(cluster.run("backup verify --from " + backup)).satisfies(result -> {
-            assertThat(result.err()).contains("this moment doesn't need it");
+            assertThat(result.err()).contains("this restore is not affected");
             assertThat(result.status()).isZero();
         });
     }
@@ -415,13 +415,14 @@ final class BackupRestoreTest {
         cluster.member(1).start();
         IntStream.range(0, 5).forEach(number -> put("b" + number, "of the second one"));
         assertThat(cluster.run("backup verify --from " + backup).err()).contains("differs from the cluster");
-        assertThat(cluster.run("backup --once --to " + backup).err()).contains("data that this one has lost");
+        assertThat(cluster.run("backup --once --to " + backup).err()).contains("data that this cluster has lost");
         assertThat(cluster.succeed("backup verify --offline --from " + backup)).contains("1 keys");
 
         try (OperatedCluster other = new OperatedCluster(folder.resolve("other"), 1)) {
             Client writer = other.connect("", 1);
             IntStream.range(0, 9).forEach(number -> writer.kv().put("c", ""));
-            assertThat(other.run("backup --once --to " + backup).err()).contains("has the backup of another cluster");
+            assertThat(other.run("backup --once --to " + backup).err())
+                    .contains("contains the backup of another cluster");
         }
     }
 
@@ -458,7 +459,7 @@ final class BackupRestoreTest {
             assertThat(three.run(recover + " --from " + backup).err()).contains("backup of this cluster");
             assertThat(three.succeed(recover + from))
                     .contains(
-                            onlyInBackup.equals("nothing") ? "its data is used" : "the backup is used",
+                            onlyInBackup.equals("nothing") ? "the member's data is used" : "the backup is used",
                             "after revision 3 may be missing");
 
             three.member(1).start();
@@ -473,10 +474,10 @@ final class BackupRestoreTest {
             String recover = "cluster recover --lease-wait 0s --data-dir "
                     + three.member(1).dataDir();
             three.member(1).stop();
-            assertThat(three.run(recover + " --yes").err()).contains("still runs");
+            assertThat(three.run(recover + " --yes").err()).contains("is still running");
             three.member(2).stop();
             three.member(3).stop();
-            assertThat(three.succeed(recover + " --dry-run")).contains("is lost, even if it was acknowledged");
+            assertThat(three.succeed(recover + " --dry-run")).contains("are lost, even if they were acknowledged");
             assertThat(three.run(recover).err()).contains("nothing was changed");
             assertThat(three.succeed(recover + " --yes")).contains("Recovered 1 keys", "--auto-join");
 
@@ -485,7 +486,7 @@ final class BackupRestoreTest {
             Files.writeString(Files.createDirectory(dir.draft().root()).resolve("replaces"), "member.before");
             Files.createDirectory(dir.root().resolve("member.before"));
             Files.move(dir.member(), dir.draft().member());
-            assertThat(three.succeed(recover + " --yes")).contains("recovered already");
+            assertThat(three.succeed(recover + " --yes")).contains("has already been recovered");
 
             three.member(1).start();
             DurableDirectories.remove(three.member(2).dataDir());

@@ -226,8 +226,8 @@ final class ConfigCommandsTest {
         client.kv().put("config/orders.yml", "a: 1");
         write("orders.yml", "a: 2");
 
-        assertThat(cluster.run("config pull " + files).err()).contains("Overwrite the local changes of orders.yml?");
-        assertThat(cluster.succeed("config pull --yes " + files)).contains("Left out", "Pulled 1 files");
+        assertThat(cluster.run("config pull " + files).err()).contains("Overwrite the local changes to orders.yml?");
+        assertThat(cluster.succeed("config pull --yes " + files)).contains("Skipped", "Pulled 1 files");
         assertThat(folder.resolve("escape.yml")).doesNotExist();
     }
 
@@ -297,11 +297,11 @@ final class ConfigCommandsTest {
                 .containsOnly(1);
 
         write("application.yml", "days: two");
-        assertThat(push("--canary 1").err()).contains("has refused it: config/application.yml: days must be");
+        assertThat(push("--canary 1").err()).contains("rejected the change: config/application.yml: days must be");
         write("application.yml", "days: 13");
         ProgramResult unhealthy = push("--canary 2");
         assertThat(unhealthy.err()).contains("has become unhealthy");
-        assertThat(unhealthy.out()).contains("Took it back; the canaries");
+        assertThat(unhealthy.out()).contains("Reverted the change; the canaries");
         assertThat(seen).filteredOn(days -> days.contains(13)).hasSizeBetween(1, 2);
         assertThat(instances)
                 .allMatch(config -> config.get().equals(1) && config.problem().isEmpty());
@@ -333,7 +333,7 @@ final class ConfigCommandsTest {
                         Stream.of("", "0123456789abcdef")
                                 .forEach(id -> client.kv().put(Bytes.fromUtf8("config.status/evil/" + id), lie));
                     }));
-            assertThat(push("--canary 1").err()).contains("payments/", "has refused it");
+            assertThat(push("--canary 1").err()).contains("payments/", "rejected the change");
         }
     }
 
@@ -364,7 +364,7 @@ final class ConfigCommandsTest {
                 == 2);
         Await.until(() -> {
             ProgramResult status = cluster.run("config status orders");
-            return status.status() == 1 && status.err().contains("2 of 2 instances have refused");
+            return status.status() == 1 && status.err().contains("2 of 2 instances rejected");
         });
         assertRejected("config status ordres --wait 1ms", "Check the name");
         root.kv().put("config/orders/days", "2");

@@ -52,7 +52,7 @@ final class DoctorCommandTest {
             assertThat(site.json("top --once").getAsJsonArray("missingMembers")).hasSize(2);
 
             site.member(1).stop();
-            assertThat(site.run("doctor --command-timeout 1ms").out()).contains("No member answers", "refused");
+            assertThat(site.run("doctor --command-timeout 1ms").out()).contains("No member responds", "refused");
 
             Thread survivor = new Thread(
                     () -> assertThatCode(() -> site.member(1).start()).doesNotThrowAnyException());
@@ -97,7 +97,7 @@ final class DoctorCommandTest {
             kv.put(far.reportKey("discovery/"), report);
             kv.put(far.freshKey("discovery/"), "");
             assertThat(site.problems()).containsOnlyKeys("drained-site-serves");
-            assertThat(site.succeed("sites list")).doesNotContain("is it exported");
+            assertThat(site.succeed("sites list")).doesNotContain("possibly not exported");
 
             kv.delete("discovery/orders/instances/a");
             assertThat(site.run("doctor").out())
@@ -137,7 +137,7 @@ final class DoctorCommandTest {
             assertThat(unzip(bundle))
                     .contains("pharos_build_info", "raft-worker", "sessions/", "--unsafe-no-fsync")
                     .doesNotContain("secret-");
-            assertThat(site.run("doctor --bundle=" + bundle).err()).contains("exists already");
+            assertThat(site.run("doctor --bundle=" + bundle).err()).contains("already exists");
         }
     }
 
@@ -164,7 +164,7 @@ final class DoctorCommandTest {
             site.member(1).stop();
 
             Map<Path, String> before = describeFiles(dir);
-            assertThat(site.succeed(doctor)).contains("Checked: the log; the store");
+            assertThat(site.succeed(doctor)).contains("Checked: the WAL; the store");
             assertThat(describeFiles(dir)).isEqualTo(before);
 
             for (Map.Entry<String, Integer> place :
@@ -179,7 +179,8 @@ final class DoctorCommandTest {
             }
             assertThat(site.run("doctor --data-dir " + folder.resolve("none")).err())
                     .contains("no directory");
-            assertThat(site.run("doctor --agent :" + FreePort.next()).out()).contains("nothing listens there");
+            assertThat(site.run("doctor --agent :" + FreePort.next()).out())
+                    .contains("nothing is listening at this address");
         }
     }
 

@@ -120,7 +120,7 @@ final class QuotaCommandsTest {
         assertThat(first.leases().find(used)).isPresent();
         ProgramResult unreachable = site.run(
                 "quota clean user leaky --yes --command-timeout 100ms --endpoints 127.0.0.1:" + FreePort.next());
-        assertThat(unreachable.err()).contains("some leases may be left");
+        assertThat(unreachable.err()).contains("some leases may remain");
         assertThat(unreachable.status()).isOne();
     }
 
@@ -138,7 +138,7 @@ final class QuotaCommandsTest {
             // A cleanup succeeds if it happens to fit between two grants.
             Await.until(() -> {
                 ProgramResult result = site.run("quota clean user busy --yes");
-                return result.status() == 1 && result.err().contains("still creates leases without keys");
+                return result.status() == 1 && result.err().contains("is still creating leases without keys");
             });
         } finally {
             isLeaking.set(false);
@@ -155,7 +155,7 @@ final class QuotaCommandsTest {
                 site.run(clean + " --endpoints " + site.member(1).endpoint());
 
         assertThat(partial.status()).isOne();
-        assertThat(partial.err()).contains("name all members in --endpoints");
+        assertThat(partial.err()).contains("list all members in --endpoints");
     }
 
     @Test
@@ -352,9 +352,9 @@ final class QuotaCommandsTest {
     @Test
     void mistakes_are_explained() throws InterruptedException {
         Map<String, String> errors = Map.of(
-                "quota set jobs/ --keys 1", "say whose quota it is: user NAME | prefix PREFIX",
-                "quota set prefix x/", "give a limit",
-                "quota set prefix x/ --bytes much", "--bytes takes a size such as 10MiB or none, not \"much\"",
+                "quota set jobs/ --keys 1", "specify the subject of the quota: user NAME | prefix PREFIX",
+                "quota set prefix x/", "specify a limit",
+                "quota set prefix x/ --bytes much", "--bytes must be a size such as 10MiB or none, not \"much\"",
                 "quota set prefix x/ --keys -1", "must not be negative",
                 "quota set address 10.0.0.1 --keys 1", "an address quota cannot limit bytes or keys",
                 "quota remove user nobody", "there is no quota for user \"nobody\"",

@@ -143,7 +143,7 @@ final class RegisterProcessTest {
         Process watching = start("watch", "alone");
         Process process = start("register", "alone", "--id=x", "--host=h", "--port=http=80", "--grace=0s");
         try (BufferedReader changes = watching.inputReader()) {
-            assertThat(changes.readLine()).endsWith("  alone/x  came: up, weight 100, at h:80");
+            assertThat(changes.readLine()).endsWith("  alone/x  added: up, weight 100, at h:80");
             client.kv().put("discovery/alone/overrides/x", "{\"weight\":5}");
             assertThat(changes.readLine()).endsWith("  alone/x  weight 100 -> 5");
             client.kv().put("discovery/alone/settings", "{\"guard\":\"off\"}");
@@ -151,7 +151,7 @@ final class RegisterProcessTest {
             Signals.send("TERM", process);
             assertThat(exitCode(process)).isZero();
             assertThat(changes.readLine()).endsWith("  alone/x  status up -> draining");
-            assertThat(changes.readLine()).endsWith("  alone/x  gone, was draining, weight 5, at h:80");
+            assertThat(changes.readLine()).endsWith("  alone/x  removed, was draining, weight 5, at h:80");
             Signals.send("TERM", watching);
             assertThat(exitCode(watching)).isZero();
         } finally {

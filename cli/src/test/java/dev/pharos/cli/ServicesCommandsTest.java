@@ -146,7 +146,7 @@ final class ServicesCommandsTest {
         assertThat(runSuccessfully("drain", "orders", "a", "--reason", "new disk", "--for", "2h"))
                 .contains("draining  100", "operator: draining (new disk)");
         assertThat(runSuccessfully("show", "orders", "a"))
-                .contains("status       draining (up by itself)\n")
+                .contains("status       draining (instance reports up)\n")
                 .containsPattern("operator     draining \\(new disk\\), for another (1h59m|2h)\n")
                 .contains("ports        http 80, admin 81\n", "takes calls  no\n", "lease        none");
         assertThat(runSuccessfully("weight", "orders", "a", "7", "-o", "json"))
@@ -163,7 +163,7 @@ final class ServicesCommandsTest {
     void an_unknown_instance_is_rejected_unless_ahead_is_set() throws InterruptedException {
         ProgramResult typed = run("drain", "orders", "x");
         assertThat(typed.status()).isEqualTo(1);
-        assertThat(typed.err()).isEqualTo("Error: the registry has no instance orders/x; it has a, b\n");
+        assertThat(typed.err()).isEqualTo("Error: the registry has no instance orders/x; known instances: a, b\n");
         assertThat(runSuccessfully("drain", "orders", "x", "--ahead")).contains("x   -        absent");
         assertThat(runSuccessfully("reset", "orders", "x")).isEmpty();
         assertThat(run("reset", "orders", "x").status()).isEqualTo(1);
@@ -179,10 +179,10 @@ final class ServicesCommandsTest {
         assertThat(runSuccessfully("settings", "orders", "-o", "json"))
                 .isEqualTo("{\"guard\":\"0.3\",\"x\":\"1=2\"}\n");
         assertThat(runSuccessfully("show", "orders"))
-                .contains("settings   guard=0.3, x=1=2\n", "followers  0\n", "orders/b\n");
+                .contains("settings   guard=0.3, x=1=2\n", "consumers  0\n", "orders/b\n");
         ProgramResult wrong = run("settings", "orders", "guard=30%");
         assertThat(wrong.status()).isEqualTo(128);
-        assertThat(wrong.err()).isEqualTo("Error: guard must be off or a share from 0 to 1, such as 0.3: 30%\n");
+        assertThat(wrong.err()).isEqualTo("Error: guard must be off or a fraction from 0 to 1, such as 0.3: 30%\n");
         assertThat(runSuccessfully("settings", "orders", "guard=", "x=")).isEmpty();
     }
 
@@ -191,10 +191,10 @@ final class ServicesCommandsTest {
         client.kv().put("discovery.followers/orders/1", "57 holding");
         client.kv().put("discovery.followers/orders/2", "57");
         client.kv().put("discovery.followers/gone/1", "57 holding");
-        String held = " of 2 programs that follow it keep instances that the registry has lost\n";
+        String held = " of 2 consumers retain instances that the registry has lost\n";
         assertThat(run("list", "orders").err()).isEqualTo("orders: 1" + held);
-        assertThat(runSuccessfully("show", "orders")).contains("followers  2; 1" + held);
-        assertThat(run("show", "orders", "x").err()).endsWith("it has a, b; 1" + held);
+        assertThat(runSuccessfully("show", "orders")).contains("consumers  2; 1" + held);
+        assertThat(run("show", "orders", "x").err()).endsWith("known instances: a, b; 1" + held);
         assertThat(run("list", "gone").err()).startsWith("Error: the registry has no service gone; 1 of 1");
         client.kv().delete(Delete.prefix("discovery.followers/"));
     }
@@ -213,11 +213,11 @@ final class ServicesCommandsTest {
             client.kv().put("discovery.followers/orders/hanging", "1");
             assertThat(run("drain", "orders", "b", "--wait", "1ms").err()).isEqualTo("""
                             no instance of orders is available now
-                            Error: the change is made, but not all of the 2 programs that follow orders have noticed it
+                            Error: the drain was applied, but not all 2 consumers of orders acknowledged it in time
                             """);
             ProgramResult repeated = run("drain", "orders", "b", "--wait", "1ms");
             assertThat(repeated.status()).isOne();
-            assertThat(repeated.err()).contains("not all of the 2 programs");
+            assertThat(repeated.err()).contains("not all 2 consumers");
             client.kv().delete("discovery.followers/orders/hanging");
         }
     }
@@ -323,14 +323,14 @@ final class ServicesCommandsTest {
         ProgramResult drain = sites("drain", "--wait=0s", "--force");
 
         assertThat(drain.out()).isEqualTo("Drained: orders, payments\n");
-        assertThat(drain.err()).contains("payments has no setting failover").doesNotContain("orders");
+        assertThat(drain.err()).contains("payments has no failover setting").doesNotContain("orders");
         assertThat(sites("list").out()).isEqualTo("""
                 SITE  PREFIX      STATE    CONFIRMED   LAG  AGENT
                 far   discovery/  current  within 10s  0ms  box
 
-                SERVICE  SITE        CALLS  AVAILABLE  NOTE
-                orders   (this one)  0%     2          drained
-                orders   far         100%   1          -
+                SERVICE  SITE         CALLS  AVAILABLE  NOTE
+                orders   (this site)  0%     2          drained
+                orders   far          100%   1          -
                 """);
         assertThat(run("list", "orders", "--site=far").out()).contains("10.1.0.1:80");
         assertThat(sites("undrain").out()).isEqualTo("Undrained: orders, payments\n");

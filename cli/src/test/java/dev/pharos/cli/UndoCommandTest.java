@@ -137,7 +137,8 @@ final class UndoCommandTest {
         kv.delete("del/c");
 
         assertThat(cluster.run(undo + " --dry-run").status()).isEqualTo(1);
-        assertThat(cluster.run(undo).err()).contains("Change 1 key?", "nothing was changed");
+        assertThat(cluster.run(undo).err())
+                .contains("This changes 1 key as shown above. Continue?", "nothing was changed");
         assertThat(content("del/")).isEqualTo("b=2 new=2");
         for (int run = 0; run < 2; run++) {
             ProgramResult result = cluster.runAs("owner", undo + " --yes");
@@ -159,7 +160,7 @@ final class UndoCommandTest {
         long revision = put("typo/", "a=1");
         Map.of(
                         "/typo/",
-                        "no change of this prefix",
+                        "no changes under this prefix",
                         "/typo/ --to " + revision,
                         "no key has this prefix",
                         "typo/ --revision " + (revision - 1),
@@ -167,9 +168,9 @@ final class UndoCommandTest {
                         "typo/ --revision " + (revision + 1000),
                         "is in the future",
                         "typo/ --revision 9..7",
-                        "takes a revision",
+                        "must be a revision",
                         "typo/ --revision 10m",
-                        "takes a revision",
+                        "must be a revision",
                         "typo/ --revision 7 --to 6",
                         "only one of")
                 .forEach((arguments, reason) -> assertThatCode(() -> {
@@ -212,8 +213,8 @@ final class UndoCommandTest {
 
         assertThat(content(prefix)).isEqualTo("a=1 b=1 c=1 d=1 e=1 f=1 g=2 other=1 up=1");
         String list = cluster.succeed("undo --prefix " + prefix);
-        assertThat(list.lines().skip(1).findFirst().orElseThrow()).doesNotContain("seems");
-        assertThat(list).contains("(seems undone)", "(seems to be an undo)");
+        assertThat(list.lines().skip(1).findFirst().orElseThrow()).doesNotContain("probably");
+        assertThat(list).contains("(probably undone)", "(probably an undo)");
     }
 
     @Test
@@ -406,7 +407,7 @@ final class UndoCommandTest {
         }
         assertThatThrownBy(() -> Moment.parse("to", "13:01", clock)).hasMessageContaining("in the future");
         for (String text : List.of("0", "yesterday", "25:00", "99999999999999999999")) {
-            assertThatThrownBy(() -> Moment.parse("to", text, clock)).hasMessageContaining("takes a revision");
+            assertThatThrownBy(() -> Moment.parse("to", text, clock)).hasMessageContaining("must be a revision");
         }
     }
 }

@@ -219,7 +219,7 @@ final class EtcdctlHelp {
                         etcdctl migrate-v2 --prefix /v2/ --watch      # follows the changes until you press Ctrl-C
                         etcdctl migrate-v2 --prefix / --source-endpoints http://10.0.0.1:2379 --hidden /_coreos.com
 
-                        Keys and directories whose names begin with an underscore are hidden: v2 doesn't list them, so
+                        Keys and directories whose names begin with an underscore are hidden: v2 does not list them, so
                         they are copied only if --hidden names them. Empty directories are not copied.
                         """),
                 Map.entry("completion", """

@@ -41,7 +41,7 @@ record ClientFromFlags(ParsedArguments arguments, Supplier<String> passwordPromp
             builder.endpoints(endpoints);
             // etcdctl checks TLS files even if all endpoints are plaintext.
             boolean usesTls = !endpoints.stream().map(Endpoint::parse).allMatch(Endpoint::isPlaintext);
-            // The builder refuses to send a password over http if TLS was asked for.
+            // The builder rejects a password over http if TLS was requested.
             boolean exposesPassword =
                     credentials.isPresent() && endpoints.stream().anyMatch(url -> url.startsWith("http:"));
             tls.ifPresent(usesTls || exposesPassword ? builder::tls : TlsOptions::validate);

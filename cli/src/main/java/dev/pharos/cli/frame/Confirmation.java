@@ -4,8 +4,9 @@ import dev.pharos.runtime.process.ExitException;
 
 /** Asks before a command destroys or overwrites something. */
 public final class Confirmation {
-    public static final Flag YES = Flag.bool("yes", "don't ask").withShorthand('y');
-    public static final Flag DRY_RUN = Flag.bool("dry-run", "only show what would happen");
+    public static final Flag YES =
+            Flag.bool("yes", "do not ask for confirmation").withShorthand('y');
+    public static final Flag DRY_RUN = Flag.bool("dry-run", "show what would happen, but change nothing");
 
     private Confirmation() {}
 
@@ -17,7 +18,7 @@ public final class Confirmation {
         command.out().flush();
         command.err().print(question + " [y/N] ").flush();
         if (!new StandardInputReader(command).nextLineOrRest().strip().matches("(?i)y|yes")) {
-            throw ExitException.error("nothing was changed; to go on, answer yes or add --yes");
+            throw ExitException.error("nothing was changed; to continue, answer yes or add --yes");
         }
     }
 }

@@ -34,11 +34,11 @@ public final class ErrorHint {
             return PREFIX + permissionHint(user(arguments), command, arguments);
         }
         if (failure.is(EtcdError.AUTH_OLD_REVISION) || failure.is(EtcdError.INVALID_AUTH_TOKEN)) {
-            return PREFIX + "the token is no longer valid: get a new one, or use --user";
+            return PREFIX + "the token is no longer valid: get a new token, or use --user";
         }
         if (failure.is(EtcdError.AUTH_FAILED)
                 && !arguments.string("password-file").isEmpty()) {
-            return PREFIX + "unless another password is given, it is read from " + arguments.string("password-file");
+            return PREFIX + "unless a password is given, it is read from " + arguments.string("password-file");
         }
         return failure.is(EtcdError.USER_EMPTY) ? of(failure) : "";
     }
@@ -49,11 +49,11 @@ public final class ErrorHint {
             return PREFIX
                     + connectionHint(
                             failure.endpointFailures().isEmpty()
-                                    ? EndpointFailures.of("no member has answered in time")
+                                    ? EndpointFailures.of("no member responded in time")
                                     : failure.endpointFailures());
         }
         if (failure.is(EtcdError.AUTH_FAILED)) {
-            return PREFIX + "without a flag for it, the password is that of ETCDCTL_PASSWORD or ETCDCTL_PASSWORD_FILE";
+            return PREFIX + "if no flag sets the password, it is read from ETCDCTL_PASSWORD or ETCDCTL_PASSWORD_FILE";
         }
         return failure.is(EtcdError.USER_EMPTY) ? PREFIX + "authentication is enabled: add --user NAME" : "";
     }
@@ -73,7 +73,7 @@ public final class ErrorHint {
     private static String permissionHint(String user, String command, ParsedArguments arguments) {
         String permission = PERMISSIONS.get(command);
         if (permission == null || arguments.positional().isEmpty()) {
-            return user + " has no permission for this; use a user with the role root";
+            return user + " has no permission for this command; use a user with the role root";
         }
         String key = arguments.positional().get(0);
         return user + " has no permission to " + permission + " " + key

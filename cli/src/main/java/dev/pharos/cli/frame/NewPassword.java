@@ -10,7 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** Creates passwords for users that programs log in with. */
+/** Creates passwords for users that applications log in as. */
 public final class NewPassword {
     private static final int BYTES = 16;
 
@@ -38,7 +38,7 @@ public final class NewPassword {
                     .lines()
                     .findFirst()
                     .filter(line -> !line.isEmpty())
-                    .orElseThrow(() -> new IOException("it has no password in its first line"));
+                    .orElseThrow(() -> new IOException("the first line of the file is empty"));
         } catch (IOException failure) {
             throw ExitException.error(ByteText.ofUnicode("cannot use " + file + " for the password: " + failure));
         }

@@ -186,7 +186,7 @@ public final class RunningCommand implements AutoCloseable {
         return client().rpc();
     }
 
-    /** Prints a hint if no server answers for a while. Commands without a timeout would stay silent otherwise. */
+    /** Prints a hint if no server responds for a while. Commands without a timeout would stay silent otherwise. */
     private void hintIfUnreachable(Client waiting) {
         Thread thread = new Thread(
                 () -> {

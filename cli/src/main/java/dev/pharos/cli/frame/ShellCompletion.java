@@ -48,7 +48,7 @@ public final class ShellCompletion {
 
     private String bash() {
         return """
-                # Completion of TOOL for bash: source it, or put it into the completion directory of bash.
+                # Bash completion for TOOL. Source this file, or put it in the bash completion directory.
                 _TOOL() {
                     local word=${COMP_WORDS[COMP_CWORD]} place=TOOL words= flags= i
                     for ((i = 1; i < COMP_CWORD; i++)); do
@@ -77,7 +77,7 @@ public final class ShellCompletion {
     private String zsh() {
         return """
                 #compdef TOOL
-                # Completion of TOOL for zsh: source it, or put it as _TOOL into a directory of $fpath.
+                # Zsh completion for TOOL. Source this file, or save it as _TOOL in a directory of $fpath.
                 _TOOL() {
                     local place=TOOL i
                     local -a choices flags
@@ -114,7 +114,7 @@ public final class ShellCompletion {
 
     private String fish() {
         return """
-                # Completion of TOOL for fish: source it, or put it as TOOL.fish into ~/.config/fish/completions.
+                # Fish completion for TOOL. Source this file, or save it as ~/.config/fish/completions/TOOL.fish.
                 function __TOOL_choices
                     set -l place TOOL
                     for word in (commandline -opc)[2..-1]
@@ -166,7 +166,7 @@ public final class ShellCompletion {
 
     private String powershell() {
         return """
-                # Completion of TOOL for PowerShell: TOOL completion powershell | Out-String | Invoke-Expression
+                # PowerShell completion for TOOL. Run: TOOL completion powershell | Out-String | Invoke-Expression
                 Register-ArgumentCompleter -Native -CommandName TOOL -ScriptBlock {
                     param($word, $line, $position)
                     $words = @{

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /**
  * A subcommand of {@code pharos} that has commands of its own, or is a single one without a name, or both.
  *
- * @param flags those that all its commands have
+ * @param flags the flags that all its commands share
  */
 public record CommandGroup(String name, String summary, List<Flag> flags, List<Command> commands) {
 
@@ -57,8 +57,9 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
     private static CommandGroup quota() {
         return new CommandGroup(
                 "quota",
-                "Limits users and prefixes, so that one can't stop the others. It needs the role root.\n"
-                        + "Quotas take effect at once on all members. See docs/operate/quotas.md.",
+                "Limits users, prefixes and addresses, so that one client cannot disrupt the others.\n"
+                        + "Quotas take effect immediately on all members. Requires the role root."
+                        + " See docs/operate/quotas.md.",
                 ServicesContext.CONNECTION_FLAGS,
                 QuotaCommands.all());
     }
@@ -67,7 +68,7 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
         return new CommandGroup(
                 "services",
                 "Shows and manages the services in a registry.\n"
-                        + "Variables such as ETCDCTL_ENDPOINTS set the connection, too; a flag beats them.",
+                        + "Environment variables such as ETCDCTL_ENDPOINTS also apply; flags take precedence.",
                 ServicesContext.FLAGS,
                 ServiceCommands.all());
     }
@@ -75,7 +76,7 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
     private static CommandGroup sites() {
         return new CommandGroup(
                 "sites",
-                "Shows the links from other sites, and drains this one. Each command acts on the site of --endpoints.\n"
+                "Shows the links from other sites, and drains this site. Commands act on the site at --endpoints.\n"
                         + "Links run in agents: pharos agent --site b --import a=URLS. See docs/operate/sites.md.",
                 ServicesContext.FLAGS,
                 SitesCommand.all());
@@ -115,7 +116,7 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
 
                 Commands:
                 %s
-                Flags of all commands:
+                Flags for all commands:
                 %s
                 Run 'pharos help %2$s COMMAND' for the arguments and flags of a command.
                 """.formatted(summary, name, list, Flag.help(flags));
@@ -132,14 +133,13 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
                 %s
                 %s
                 """.formatted(
-                        syntax.summary(),
-                        name,
-                        (syntax.path() + " [flags] " + syntax.arguments()).strip(),
-                        Flag.sortedHelp(syntax.flags()),
-                        syntax.path().isEmpty()
-                                ? "Flags for the connection and the output:\n"
-                                        + Flag.help(flags).stripTrailing()
-                                : "Run 'pharos help " + name + "' for the flags of all commands.");
+                syntax.summary(),
+                name,
+                (syntax.path() + " [flags] " + syntax.arguments()).strip(),
+                Flag.sortedHelp(syntax.flags()),
+                syntax.path().isEmpty()
+                        ? "Connection and output flags:\n" + Flag.help(flags).stripTrailing()
+                        : "Run 'pharos help " + name + "' for the flags of all commands.");
     }
 
     /** Returns the group and its commands, for a shell. */

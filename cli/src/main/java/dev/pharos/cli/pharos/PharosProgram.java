@@ -33,24 +33,24 @@ public final class PharosProgram extends CommandLineProgram {
     /** All commands. The launcher runs the first three and {@code help} without this program. */
     public static final List<Choice> COMMANDS = List.of(
             new Choice("server", "Starts a member"),
-            new Choice("agent", "Serves DNS and the APIs of etcd, Consul and Eureka, and registers programs"),
+            new Choice("agent", "Serves DNS and the etcd, Consul and Eureka APIs, and registers services"),
             new Choice("demo", "Shows how services survive the loss of members"),
             new Choice("cluster", "Runs a cluster on this machine"),
             new Choice("services", "Shows and manages services"),
-            new Choice("config", "Publishes shared configuration, and shows who runs which version"),
-            new Choice("sites", "Shows the links from other sites, and drains this one"),
-            new Choice("doctor", "Says what is wrong with a cluster, an agent or a data directory"),
-            new Choice("top", "Shows who uses the cluster most"),
-            new Choice("quota", "Limits users and prefixes"),
-            new Choice("backup", "Keeps a backup current, lists it and verifies it"),
-            new Choice("restore", "Builds a member or a cluster from a backup"),
-            new Choice("undo", "Reverts a change of keys, such as an accidental deletion"),
+            new Choice("config", "Publishes shared configuration, and shows which version each instance runs"),
+            new Choice("sites", "Shows the links from other sites, and drains this site"),
+            new Choice("doctor", "Diagnoses problems in a cluster, an agent or a data directory"),
+            new Choice("top", "Shows the busiest users, addresses and prefixes"),
+            new Choice("quota", "Manages quotas for users, prefixes and addresses"),
+            new Choice("backup", "Runs, lists or verifies a continuous backup"),
+            new Choice("restore", "Restores a member or a cluster from a backup"),
+            new Choice("undo", "Reverts a change to keys, such as an accidental deletion"),
             new Choice("version", "Prints the version"),
-            new Choice("completion", "Prints the completion for a shell"),
-            new Choice("help", "Explains the commands"));
+            new Choice("completion", "Prints a shell completion script"),
+            new Choice("help", "Shows help for a command"));
 
     private static final String COMPLETION_HELP = """
-            Prints the completion of pharos for a shell: bash, zsh, fish or powershell. To use it in bash:
+            Prints the completion script of pharos for bash, zsh, fish or powershell. To use it in bash:
 
               source <(pharos completion bash)
             """;

@@ -81,23 +81,23 @@ class ClusterCommandTest {
             shell.ask("m1", "/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"Yg==\"}");
 
             Ended again = done(shell.run("start"));
-            assertThat(again.out()).contains("m1 runs already", "m2 runs already", "m3 runs already");
+            assertThat(again.out()).contains("m1 is already running", "m2 is already running", "m3 is already running");
             assertThat(shell.status())
                     .extracting(Row::pid)
                     .isEqualTo(rows.stream().map(Row::pid).toList());
 
             try (ClusterShell other = ClusterShell.with(folder.resolve("other"), NEVER_SERVES)) {
-                assertFailed(other.run("start", "1", "--wait", "1ms"), "m1 does not serve");
+                assertFailed(other.run("start", "1", "--wait", "1ms"), "m1 is not serving");
                 Ended repeated = other.run("start", "--wait", "1ms");
-                assertThat(repeated.out()).contains("m1 runs already");
-                assertFailed(repeated, "m1 does not serve");
+                assertThat(repeated.out()).contains("m1 is already running");
+                assertFailed(repeated, "m1 is not serving");
                 assertFailed(other.run("join", rows.get(0).clients(), "m1"), "m1 that belongs to another cluster");
             }
 
             done(shell.run("stop"));
             assertThat(done(shell.run("stop", "-o", "json")).out()).contains("\"stopped\"");
             assertThat(shell.status()).extracting(Row::health).containsOnly("stopped");
-            assertFailed(shell.run("status"), "cannot serve: 0 of its 3 members are running");
+            assertFailed(shell.run("status"), "is unavailable: 0 of its 3 members are running");
             assertThat(rows).noneMatch(row -> ClusterShell.runs(row.pid()));
 
             done(shell.run("start"));
@@ -172,7 +172,7 @@ class ClusterCommandTest {
             shell.set("PATH", folder.resolve("bin") + ":/usr/bin:/bin");
             assertThat(done(shell.shell("trap 'kill $! 2>/dev/null || true' EXIT\n" + lines))
                             .out())
-                    .contains("m3 serves", "draining", "m3 is stopped");
+                    .contains("m3 is serving", "draining", "m3 is stopped");
         }
     }
 
@@ -182,12 +182,13 @@ class ClusterCommandTest {
         try (ClusterShell shell = ClusterShell.in(folder)) {
             done(shell.run("start", "1"));
             Path flags = Files.writeString(shell.cluster().resolve("flags"), "--no-such-flag");
-            assertThat(shell.run("add").err()).contains("m2 could not join, and is no member");
+            assertThat(shell.run("add").err()).contains("m2 could not join and was removed");
             assertThat(shell.status()).hasSize(1);
             Files.writeString(flags, "");
             done(shell.run("add", "m3"));
             done(shell.run("kill", "m1", "m3"));
-            assertThat(done(shell.run("recover", "--dry-run", "m1")).out()).contains("What only m3 had is lost");
+            assertThat(done(shell.run("recover", "--dry-run", "m1")).out())
+                    .contains("Writes that reached only m3 are lost");
         }
     }
 
@@ -197,7 +198,7 @@ class ClusterCommandTest {
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE)) {
             Ended ended = shell.run("start", "1");
             assertThat(ended.exitCode()).isEqualTo(1);
-            assertThat(ended.err()).contains("cannot start: --name m1", "m1 ended; its log is ");
+            assertThat(ended.err()).contains("cannot start: --name m1", "m1 exited; its log ");
             assertThat(shell.row("m1").health()).isEqualTo("stopped");
         }
     }
@@ -206,8 +207,8 @@ class ClusterCommandTest {
     @Tag("long")
     void the_status_is_a_failure_if_the_running_members_have_no_leader() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, NEVER_SERVES)) {
-            assertFailed(shell.run("start", "1", "--wait", "1ms"), "m1 does not serve");
-            assertFailed(shell.run("status"), "1 of its 1 members are running, but none of them knows a leader");
+            assertFailed(shell.run("start", "1", "--wait", "1ms"), "m1 is not serving");
+            assertFailed(shell.run("status"), "1 of its 1 members are running, but there is no leader");
         }
     }
 
@@ -254,7 +255,7 @@ class ClusterCommandTest {
                 Ended ended = shell.run("start");
                 assertThat(other.isBound()).isTrue();
                 assertThat(ended.exitCode()).isEqualTo(1);
-                assertThat(ended.err()).contains("somebody else listens on port " + port);
+                assertThat(ended.err()).contains("port " + port + " is already in use");
             }
         }
     }

@@ -133,7 +133,7 @@ final class ClusterShell implements AutoCloseable {
     /** Returns the rows of the status table, without its header. */
     List<Row> status() throws IOException, InterruptedException {
         Ended ended = run("status");
-        if (ended.exitCode() != 0 && !ended.err().contains("cannot serve")) {
+        if (ended.exitCode() != 0 && !ended.err().contains("is unavailable")) {
             throw new AssertionError(ended);
         }
         return ended.out().lines().skip(1).map(Row::of).toList();

@@ -107,7 +107,7 @@ class RecoveryRunbookTest {
     void mistakes_are_undone_and_the_cluster_is_restored_and_recovered() throws Exception {
         kv.put("config/db", "postgres");
         assertThat(run(runbook("Start a backup").replace("&\n", "& mkdir backup; echo $! >backup/pid\n")))
-                .contains("The cluster had the same");
+                .contains("This matches the cluster");
         awaitBackup();
         String moment = Instant.now().toString();
         long mistake = kv.delete("config/db").revision();
@@ -134,7 +134,7 @@ class RecoveryRunbookTest {
         kv.put("config/db", "only the lost members have this");
         judge.beforeDisaster();
         run("bin/pharos cluster kill m2 m3; rm -r pharos-cluster/m[23]/data");
-        assertThat(run(runbook("Lost quorum"))).contains("What only m", "m3 serves");
+        assertThat(run(runbook("Lost quorum"))).contains("Writes that reached only m", "m3 is serving");
         checkPrograms();
         assertThat(value("config/db")).isEqualTo("postgres");
         assertThat(shell.run("recover", "--yes").err()).contains("has a leader");

@@ -85,7 +85,7 @@ class RunbookTest {
         try (ClusterShell shell = ClusterShell.in(folder)) {
             List<String> blocks = Runbook.cluster("A cluster");
             assertThat(blocks).hasSize(2);
-            assertThat(follow(shell, blocks.get(0))).contains("m1 serves", "m2 serves", "m3 serves");
+            assertThat(follow(shell, blocks.get(0))).contains("m1 is serving", "m2 is serving", "m3 is serving");
             fill(shell, "m1");
             growAndShrink(shell);
             replaceDeadMember(shell);
@@ -114,7 +114,7 @@ class RunbookTest {
         assertHealthy(shell, "m1", "m2", "m3");
         assertThat(shell.row("m2").id()).isNotEqualTo(dead);
         assertFilled(shell, "m2");
-        assertThat(shell.run("replace", "m2").err()).contains("only a dead member is replaced");
+        assertThat(shell.run("replace", "m2").err()).contains("only a dead member can be replaced");
     }
 
     private static void surviveFullDisk(ClusterShell shell) throws IOException, InterruptedException {

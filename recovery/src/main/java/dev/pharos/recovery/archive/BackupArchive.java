@@ -35,12 +35,13 @@ import java.util.stream.Stream;
  * The files of a continuous backup. Thread-safe.
  *
  * <pre>
- *   snapshots/SERIES_REVISION-TIME        what etcdctl snapshot save gets
- *   changes/SERIES/REVISION-TIME-NUMBER   the changes up to there, as pharospb.Changes
- *   latest                                the name of the newest of them, so that its loss is noticed
+ *   snapshots/SERIES_REVISION-TIME        a snapshot, as from etcdctl snapshot save
+ *   changes/SERIES/REVISION-TIME-NUMBER   the changes up to REVISION, as pharospb.Changes
+ *   latest                                the name of the newest file, so that its loss is detected
  * </pre>
  *
- * A series begins with a snapshot. Its changes go on without a gap, also across its later snapshots, and may overlap.
+ * A series begins with a snapshot. Its changes continue without a gap, even across its later snapshots, and may
+ * overlap.
  */
 public final class BackupArchive implements AutoCloseable {
     private static final String LATEST = "latest";
@@ -58,35 +59,38 @@ public final class BackupArchive implements AutoCloseable {
         this.work = work;
     }
 
-    /** Opens the archive in a place: a directory, or {@code s3://BUCKET/FOLDER}. */
+    /** Opens the archive at a location: a directory, or {@code s3://BUCKET/PREFIX}. */
     public static BackupArchive open(
-            String place, Optional<Path> keyFile, Map<String, String> environment, WorkDirectory work)
+            String location, Optional<Path> keyFile, Map<String, String> environment, WorkDirectory work)
             throws IOException {
         BackupFileCodec codec = new BackupFileCodec(keyFile);
-        if (place.startsWith(S3Store.SCHEME)) {
-            return new BackupArchive(new S3Store(ByteText.toUnicode(place), environment), codec, work);
+        if (location.startsWith(S3Store.SCHEME)) {
+            return new BackupArchive(new S3Store(ByteText.toUnicode(location), environment), codec, work);
         }
-        if (place.contains("://") || place.startsWith("s3:") || Files.isRegularFile(RawProcessArguments.path(place))) {
-            throw new IllegalArgumentException("a backup is in a directory or at s3://BUCKET/FOLDER, not at " + place);
+        if (location.contains("://")
+                || location.startsWith("s3:")
+                || Files.isRegularFile(RawProcessArguments.path(location))) {
+            throw new IllegalArgumentException(
+                    "a backup must be in a directory or s3://BUCKET/PREFIX, not " + location);
         }
-        return new BackupArchive(new DirectoryStore(RawProcessArguments.path(place)), codec, work);
+        return new BackupArchive(new DirectoryStore(RawProcessArguments.path(location)), codec, work);
     }
 
     /**
      * Returns the snapshots, series by series, from the oldest to the newest.
      *
-     * @throws IllegalStateException if they are of several backups, since nothing tells which is the right one
+     * @throws IllegalStateException if they belong to several backups, because the right backup is then unknown
      */
     public List<BackupFile> snapshots() throws IOException {
         List<BackupFile> snapshots = list("snapshots", "");
         Map<String, String> backups = new TreeMap<>();
-        snapshots.forEach(piece -> backups.put(
-                piece.backupId(),
-                "those with -" + piece.backupId() + " in their names have revision " + piece.revision()
-                        + " of the cluster " + Long.toHexString(piece.clusterId()) + ", at " + piece.time()));
+        snapshots.forEach(file -> backups.put(
+                file.backupId(),
+                "the files with -" + file.backupId() + " in their names reach revision " + file.revision()
+                        + " of cluster " + Long.toHexString(file.clusterId()) + ", at " + file.time()));
         if (backups.size() > 1) {
-            throw new IllegalStateException(this + " has snapshots of several backups: "
-                    + String.join("; ", backups.values()) + ". Move the foreign ones away");
+            throw new IllegalStateException(this + " contains snapshots of several backups: "
+                    + String.join("; ", backups.values()) + ". Move the files of the other backups elsewhere");
         }
         return snapshots;
     }
@@ -102,24 +106,24 @@ public final class BackupArchive implements AutoCloseable {
     public static BackupFile reach(BackupFile snapshot, List<BackupFile> changes) {
         BackupFile last = snapshot;
         for (int index = 0; index < changes.size(); index++) {
-            BackupFile piece = changes.get(index);
-            if (piece.revision() > snapshot.revision() || piece.time().isAfter(snapshot.time())) {
-                if (index > 0 && piece.number() > changes.get(index - 1).number() + 1) {
+            BackupFile file = changes.get(index);
+            if (file.revision() > snapshot.revision() || file.time().isAfter(snapshot.time())) {
+                if (index > 0 && file.number() > changes.get(index - 1).number() + 1) {
                     break;
                 }
-                last = piece;
+                last = file;
             }
         }
         return last;
     }
 
-    private List<BackupFile> list(String folder, String after) throws IOException {
-        return store.list(folder, after).stream()
-                .flatMap(name -> BackupFile.parse(folder + "/" + name).stream())
+    private List<BackupFile> list(String directory, String after) throws IOException {
+        return store.list(directory, after).stream()
+                .flatMap(name -> BackupFile.parse(directory + "/" + name).stream())
                 .toList();
     }
 
-    /** Returns the piece that was written last; nothing if there is no note of it. */
+    /** Returns the file that was written last; empty if the {@code latest} marker is missing. */
     public Optional<BackupFile> latest() throws IOException {
         try {
             return BackupFile.parse(new String(read(LATEST), UTF_8));
@@ -128,12 +132,12 @@ public final class BackupArchive implements AutoCloseable {
         }
     }
 
-    /** Reads a piece of changes. One that is missing counts as damaged. */
-    public Changes readChanges(BackupFile piece) throws IOException {
+    /** Reads a file of changes. A missing file counts as damaged. */
+    public Changes readChanges(BackupFile file) throws IOException {
         try {
-            return Changes.parseFrom(read(piece.name()));
+            return Changes.parseFrom(read(file.name()));
         } catch (NoSuchFileException missing) {
-            throw new DamagedPieceException(piece.name(), "is missing");
+            throw new DamagedFileException(file.name(), "is missing");
         }
     }
 
@@ -149,29 +153,29 @@ public final class BackupArchive implements AutoCloseable {
      * Fetches and checks a snapshot, and returns a temporary file with it.
      *
      * @param progress gets the number of bytes fetched so far
-     * @throws DamagedPieceException also if it is missing
+     * @throws DamagedFileException also if it is missing
      */
-    public Path readSnapshot(BackupFile piece, LongConsumer progress) throws IOException {
+    public Path readSnapshot(BackupFile file, LongConsumer progress) throws IOException {
         Path encoded = work.newPath();
-        Path file = work.newPath();
+        Path path = work.newPath();
         try {
-            download(piece, encoded, progress);
+            download(file, encoded, progress);
             try (InputStream in = new BufferedInputStream(Files.newInputStream(encoded));
-                    OutputStream out = Files.newOutputStream(file)) {
-                codec.decode(piece.name(), in, out, Long.MAX_VALUE);
+                    OutputStream out = Files.newOutputStream(path)) {
+                codec.decode(file.name(), in, out, Long.MAX_VALUE);
             }
-            return file;
+            return path;
         } catch (IOException failure) {
-            Files.deleteIfExists(file);
+            Files.deleteIfExists(path);
             throw failure;
         } finally {
             Files.deleteIfExists(encoded);
         }
     }
 
-    private void download(BackupFile piece, Path file, LongConsumer progress) throws IOException {
-        try (OutputStream out = Files.newOutputStream(file);
-                InputStream in = store.read(piece.name())) {
+    private void download(BackupFile file, Path path, LongConsumer progress) throws IOException {
+        try (OutputStream out = Files.newOutputStream(path);
+                InputStream in = store.read(file.name())) {
             long bytes = 0;
             for (byte[] block = in.readNBytes(1 << 20); block.length > 0; block = in.readNBytes(1 << 20)) {
                 out.write(block);
@@ -179,24 +183,24 @@ public final class BackupArchive implements AutoCloseable {
                 progress.accept(bytes);
             }
         } catch (NoSuchFileException missing) {
-            throw new DamagedPieceException(piece.name(), "is missing");
+            throw new DamagedFileException(file.name(), "is missing");
         }
     }
 
-    public void writeSnapshot(BackupFile piece, Path file) throws IOException {
-        try (InputStream content = Files.newInputStream(file)) {
-            write(piece.name(), content);
+    public void writeSnapshot(BackupFile file, Path path) throws IOException {
+        try (InputStream content = Files.newInputStream(path)) {
+            write(file.name(), content);
         }
     }
 
-    /** Stores changes, and notes them as the latest piece. */
-    public void writeChanges(BackupFile piece, Changes changes) throws IOException {
-        write(piece.name(), changes.toByteString().newInput());
-        markLatest(piece);
+    /** Stores changes, and marks their file as the latest. */
+    public void writeChanges(BackupFile file, Changes changes) throws IOException {
+        write(file.name(), changes.toByteString().newInput());
+        markLatest(file);
     }
 
-    public void markLatest(BackupFile piece) throws IOException {
-        write(LATEST, new ByteArrayInputStream(piece.name().getBytes(UTF_8)));
+    public void markLatest(BackupFile file) throws IOException {
+        write(LATEST, new ByteArrayInputStream(file.name().getBytes(UTF_8)));
     }
 
     private void write(String name, InputStream content) throws IOException {
@@ -210,10 +214,9 @@ public final class BackupArchive implements AutoCloseable {
     }
 
     /**
-     * Deletes what no restore within the retention needs. Changes go first, because only their snapshots lead to
-     * them.
+     * Deletes what no restore within the retention needs. Changes go first, because they are found via snapshots.
      *
-     * @param now the snapshots have the times of members, and one wrong clock must neither delete nor keep them all
+     * @param now the local time; snapshots carry member times, and one wrong clock must not delete or keep them all
      * @return the number of deleted snapshots
      */
     public int deleteOlderThan(Duration retention, Instant now) throws IOException {
@@ -240,7 +243,7 @@ public final class BackupArchive implements AutoCloseable {
         for (String series : old.stream().map(BackupFile::series).distinct().toList()) {
             BackupFile kept = snapshots.get(firstKept);
             store.delete(changes(series, 0).stream()
-                    .filter(piece -> !series.equals(kept.series()) || piece.revision() < kept.revision())
+                    .filter(file -> !series.equals(kept.series()) || file.revision() < kept.revision())
                     .map(BackupFile::name)
                     .toList());
         }
@@ -252,7 +255,7 @@ public final class BackupArchive implements AutoCloseable {
     public void deleteSeries(String series) throws IOException {
         store.delete(changes(series, 0).stream().map(BackupFile::name).toList());
         store.delete(snapshots().stream()
-                .filter(piece -> piece.series().equals(series))
+                .filter(file -> file.series().equals(series))
                 .map(BackupFile::name)
                 .toList());
     }
@@ -262,7 +265,7 @@ public final class BackupArchive implements AutoCloseable {
         store.close();
     }
 
-    /** Returns the place. */
+    /** Returns the location. */
     @Override
     public String toString() {
         return store.toString();
@@ -271,9 +274,9 @@ public final class BackupArchive implements AutoCloseable {
     /** Keeps the files of a backup in a directory, readable for their owner only. */
     private record DirectoryStore(Path root) implements ObjectStore {
         @Override
-        public List<String> list(String folder, String after) throws IOException {
-            try (Stream<Path> files = Files.list(root.resolve(folder))) {
-                return files.map(file -> String.valueOf(file.getFileName()))
+        public List<String> list(String directory, String after) throws IOException {
+            try (Stream<Path> files = Files.list(root.resolve(directory))) {
+                return files.map(path -> String.valueOf(path.getFileName()))
                         .filter(name -> name.compareTo(after) > 0)
                         .sorted()
                         .toList();
@@ -289,19 +292,19 @@ public final class BackupArchive implements AutoCloseable {
 
         @Override
         public void write(String name, Path content) throws IOException {
-            Path file = root.resolve(name).toAbsolutePath();
-            create(Objects.requireNonNull(file.getParent()));
+            Path path = root.resolve(name).toAbsolutePath();
+            create(Objects.requireNonNull(path.getParent()));
             DurableFiles.replace(
-                    file,
+                    path,
                     out -> Files.copy(content, out),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
 
-        private static void create(Path folder) throws IOException {
-            Path parent = folder.getParent();
-            if (parent != null && !Files.isDirectory(folder)) {
+        private static void create(Path directory) throws IOException {
+            Path parent = directory.getParent();
+            if (parent != null && !Files.isDirectory(directory)) {
                 create(parent);
-                DurableDirectories.createPrivate(folder);
+                DurableDirectories.createPrivate(directory);
                 DurableFiles.syncDirectory(parent);
             }
         }
@@ -317,7 +320,7 @@ public final class BackupArchive implements AutoCloseable {
                             Objects.requireNonNull(root.resolve(names.get(0)).getParent()));
                 }
             } catch (DirectoryNotEmptyException inUse) {
-                // Only the folder of a series that is over goes.
+                // The directory is deleted only with the last file of its series.
             }
         }
 
@@ -330,11 +333,11 @@ public final class BackupArchive implements AutoCloseable {
         }
     }
 
-    /** A file of a backup is missing, or isn't the one that was written under its name. Trying again doesn't help. */
-    public static final class DamagedPieceException extends IOException {
+    /** A file of a backup is missing, or differs from what was written under its name. A retry does not help. */
+    public static final class DamagedFileException extends IOException {
         private static final long serialVersionUID = 1;
 
-        DamagedPieceException(String name, String problem) {
+        DamagedFileException(String name, String problem) {
             super(name + " " + problem);
         }
     }

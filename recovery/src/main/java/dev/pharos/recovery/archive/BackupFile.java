@@ -14,12 +14,12 @@ import java.util.regex.Pattern;
  * A snapshot or a file of changes in a backup.
  *
  * @param series names an unbroken history of one cluster, by the time of its start, the cluster's ID and the backup's
- * @param revision the last one that is complete in it
+ * @param revision the last revision that the file contains completely
  * @param time when the cluster had that revision
  * @param number counts the files of changes in a series; after a restart, two may have the same
  */
 public record BackupFile(Kind kind, String series, long revision, Instant time, long number) {
-    /** What is in a piece. */
+    /** The content of a file. */
     public enum Kind {
         SNAPSHOT,
         CHANGES
@@ -48,12 +48,12 @@ public record BackupFile(Kind kind, String series, long revision, Instant time, 
         return new BackupFile(Kind.SNAPSHOT, series, revision, time, 0);
     }
 
-    /** Returns the piece for changes that end at a position. */
+    /** Returns the file for changes that end at a position. */
     public static BackupFile changes(String series, BackupPosition end, long number) {
         return new BackupFile(Kind.CHANGES, series, end.getRevision(), Instant.ofEpochMilli(end.getMillis()), number);
     }
 
-    /** Returns nothing for the name of another file. */
+    /** Returns empty if the name is not that of a backup file. */
     static Optional<BackupFile> parse(String name) {
         Matcher parts = NAME.matcher(name);
         try {
@@ -65,7 +65,7 @@ public record BackupFile(Kind kind, String series, long revision, Instant time, 
                             Long.parseLong(found.group(3)),
                             Instant.from(TIME.parse(found.group(4))),
                             found.group(5) == null ? 0 : Long.parseLong(found.group(5))))
-                    .filter(piece -> piece.name().equals(name));
+                    .filter(file -> file.name().equals(name));
         } catch (DateTimeParseException | NumberFormatException other) {
             return Optional.empty();
         }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.crypto.tink.StreamingAead;
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
-import dev.pharos.recovery.archive.BackupArchive.DamagedPieceException;
+import dev.pharos.recovery.archive.BackupArchive.DamagedFileException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -31,7 +31,7 @@ import java.util.zip.GZIPOutputStream;
  *   content
  * </pre>
  *
- * The name says to which cluster and revisions a file belongs, so one that was renamed or mixed in fails its checksum.
+ * The name says to which cluster and revisions a file belongs, so a renamed or foreign file fails its checksum.
  * The encryption is Tink's AES-GCM-HKDF for streams, with a key of its own for each file.
  */
 final class BackupFileCodec {
@@ -55,8 +55,8 @@ final class BackupFileCodec {
                 .strip()
                 .getBytes(StandardCharsets.ISO_8859_1);
         if (key.length < KEY_BYTES) {
-            throw new IllegalArgumentException(keyFile.get() + " must have at least " + KEY_BYTES
-                    + " random characters; create one with: openssl rand -base64 32");
+            throw new IllegalArgumentException(keyFile.get() + " must contain at least " + KEY_BYTES
+                    + " random characters; generate a key with: openssl rand -base64 32");
         }
         this.keyId = Arrays.copyOf(digestOf("the ID of a backup's key").digest(key), KEY_ID_BYTES);
         try {
@@ -103,9 +103,9 @@ final class BackupFileCodec {
     }
 
     /**
-     * Reads a file. What it writes is only valid if it returns.
+     * Reads a file. The output is valid only if this method returns normally.
      *
-     * @param file must not fail, so that every failure of reading is a damage
+     * @param file must not fail, so that every read error indicates damage
      */
     void decode(String name, InputStream file, OutputStream content, long maxBytes) throws IOException {
         checkHead(name, file);
@@ -120,7 +120,7 @@ final class BackupFileCodec {
                 block = reading(name, () -> in.readNBytes(Math.max(0, Math.min(BLOCK_BYTES, in.readInt()))));
                 bytes += block.length;
                 if (bytes > maxBytes) {
-                    throw new DamagedPieceException(name, "is too large for a file of pharos backup");
+                    throw new DamagedFileException(name, "exceeds the maximum size of a backup file");
                 }
                 digest.update(block);
                 content.write(block);
@@ -128,7 +128,7 @@ final class BackupFileCodec {
             byte[] expected = digest.digest();
             // One more byte, so that the end is read and checked, too.
             if (!Arrays.equals(expected, reading(name, () -> in.readNBytes(expected.length + 1)))) {
-                throw new DamagedPieceException(name, "has a wrong checksum: it is damaged, or from another backup");
+                throw new DamagedFileException(name, "fails its checksum: it is damaged, or from another backup");
             }
         }
     }
@@ -137,33 +137,33 @@ final class BackupFileCodec {
         T run() throws IOException, GeneralSecurityException;
     }
 
-    private static <T> T reading(String name, Read<T> read) throws DamagedPieceException {
+    private static <T> T reading(String name, Read<T> read) throws DamagedFileException {
         try {
             return read.run();
         } catch (IOException | GeneralSecurityException damage) {
-            throw new DamagedPieceException(name, "is damaged or cut off");
+            throw new DamagedFileException(name, "is damaged or truncated");
         }
     }
 
     private void checkHead(String name, InputStream file) throws IOException {
         if (!Arrays.equals(file.readNBytes(MAGIC.length), MAGIC)) {
-            throw new DamagedPieceException(name, "is damaged, or no file of pharos backup");
+            throw new DamagedFileException(name, "is damaged, or was not written by pharos backup");
         }
         if (file.read() != VERSION) {
-            throw new DamagedPieceException(name, "is damaged, or was written by a newer Pharos");
+            throw new DamagedFileException(name, "is damaged, or was written by a newer version of Pharos");
         }
         byte[] found = file.readNBytes(KEY_ID_BYTES);
         if (Arrays.equals(found, keyId)) {
             return;
         }
         if (cipher.isEmpty()) {
-            throw new DamagedPieceException(name, "is encrypted; give its key with --encryption-key-file");
+            throw new DamagedFileException(name, "is encrypted; specify its key with --encryption-key-file");
         }
-        throw new DamagedPieceException(
+        throw new DamagedFileException(
                 name,
                 Arrays.equals(found, new byte[KEY_ID_BYTES])
-                        ? "is not encrypted, but --encryption-key-file is given"
-                        : "is encrypted with another key than that of --encryption-key-file");
+                        ? "is not encrypted, but --encryption-key-file is set"
+                        : "is encrypted with a different key than the one in --encryption-key-file");
     }
 
     private static final class FastGzipStream extends GZIPOutputStream {

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Files with names such as {@code folder/file}, each of which appears as a whole or not at all. Thread-safe. {@code
- * toString} names the place.
+ * Files with names such as {@code directory/file}, each of which is written atomically. Thread-safe. {@code toString}
+ * returns the location.
  */
 interface ObjectStore extends AutoCloseable {
-    /** Returns the names in a folder that sort after one, in order and without the folder. */
-    List<String> list(String folder, String after) throws IOException;
+    /** Returns the names in a directory that sort after the given name, in order and without the directory. */
+    List<String> list(String directory, String after) throws IOException;
 
     /**
      * Opens a file.
@@ -24,7 +24,7 @@ interface ObjectStore extends AutoCloseable {
     /** Creates or replaces a file, durably. */
     void write(String name, Path content) throws IOException;
 
-    /** Deletes those of the files that exist. All are in one folder. */
+    /** Deletes those of the files that exist. All must be in the same directory. */
     void delete(List<String> names) throws IOException;
 
     @Override

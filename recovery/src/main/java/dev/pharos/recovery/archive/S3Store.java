@@ -30,7 +30,7 @@ final class S3Store implements ObjectStore {
     static final String SCHEME = "s3://";
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
 
     /** The SDK's socket timeout doesn't cover writes. An upload may take this long, and a second more for each step. */
     private static final Duration UPLOAD_TIMEOUT = Duration.ofSeconds(30);
@@ -46,7 +46,7 @@ final class S3Store implements ObjectStore {
     S3Store(String url, Map<String, String> environment) {
         String[] parts = url.substring(SCHEME.length()).replaceFirst("/+$", "").split("/", 2);
         if (parts[0].isEmpty()) {
-            throw new IllegalArgumentException(url + " names no bucket; write s3://BUCKET/FOLDER");
+            throw new IllegalArgumentException(url + " has no bucket name; use s3://BUCKET/PREFIX");
         }
         this.url = url;
         this.bucket = parts[0];
@@ -58,8 +58,8 @@ final class S3Store implements ObjectStore {
         S3ClientBuilder builder = S3Client.builder()
                 .httpClientBuilder(UrlConnectionHttpClient.builder()
                         .connectionTimeout(CONNECT_TIMEOUT)
-                        .socketTimeout(SILENCE_TIMEOUT))
-                // The files have checksums of their own, and many servers don't know AWS' newer ones.
+                        .socketTimeout(SOCKET_TIMEOUT))
+                // The files have checksums of their own, and many servers do not support AWS' newer checksums.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
         Optional<String> endpoint = variable(environment, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
@@ -80,7 +80,7 @@ final class S3Store implements ObjectStore {
             return builder.build();
         } catch (SdkException noRegion) {
             throw new IllegalArgumentException(
-                    "set AWS_REGION for a bucket of AWS, or AWS_ENDPOINT_URL for another server", noRegion);
+                    "no S3 region is set; set AWS_REGION for AWS, or AWS_ENDPOINT_URL for another server", noRegion);
         }
     }
 
@@ -92,10 +92,10 @@ final class S3Store implements ObjectStore {
     }
 
     @Override
-    public List<String> list(String folder, String after) throws IOException {
-        String start = prefix + folder + "/";
+    public List<String> list(String directory, String after) throws IOException {
+        String start = prefix + directory + "/";
         return call(
-                folder,
+                directory,
                 () -> s3
                         .listObjectsV2Paginator(request ->
                                 request.bucket(bucket).prefix(start).startAfter(after.isEmpty() ? null : start + after))
@@ -124,7 +124,7 @@ final class S3Store implements ObjectStore {
                         content));
     }
 
-    /** One by one, because the request for many needs a checksum on which servers disagree. */
+    /** Deletes one file at a time, because a bulk delete needs a checksum on which servers disagree. */
     @Override
     public void delete(List<String> names) throws IOException {
         for (String name : names) {
@@ -142,7 +142,7 @@ final class S3Store implements ObjectStore {
             throw new IOException(
                     SCHEME + bucket + "/" + prefix + name + ": "
                             + (reason.startsWith("Unable to load credentials")
-                                    ? "there are no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+                                    ? "no credentials found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
                                     : reason),
                     failure);
         }

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * A temporary directory that only its owner can enter. It holds whole stores, so those that killed processes have left
- * are deleted when the next one is created.
+ * A temporary directory that only its owner can enter. It holds whole stores, so the directories left by killed
+ * processes are deleted when the next work directory is created.
  */
 public final class WorkDirectory implements AutoCloseable {
     private static final String PREFIX = "pharos-work-";
@@ -25,14 +25,14 @@ public final class WorkDirectory implements AutoCloseable {
 
     private WorkDirectory(Path path) throws IOException {
         this.path = path;
-        // It gets its name only when it is locked.
+        // The lock file gets its final name only after it is locked.
         Path draft = path.resolve("lock.new");
         this.lock = FileChannel.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         lock.lock();
         Files.move(draft, path.resolve("lock"));
     }
 
-    /** Creates one in the directory that {@code TMPDIR} names, or else in that of the system. */
+    /** Creates a work directory in {@code TMPDIR}, or else in the system's temporary directory. */
     public static WorkDirectory create(Map<String, String> environment) throws IOException {
         String named = environment.getOrDefault("TMPDIR", "");
         Path parent = Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);

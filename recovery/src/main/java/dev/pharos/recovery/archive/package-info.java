@@ -1,5 +1,5 @@
 /**
- * The files of a continuous backup, in a folder or a bucket of S3. {@link BackupArchive} describes their layout,
+ * The files of a continuous backup, in a directory or an S3 bucket. {@link BackupArchive} describes their layout,
  * {@link BackupFileCodec} their format.
  */
 @NullMarked

@@ -2,7 +2,7 @@ package dev.pharos.recovery.backup;
 
 import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
 import dev.pharos.recovery.archive.BackupArchive;
-import dev.pharos.recovery.archive.BackupArchive.DamagedPieceException;
+import dev.pharos.recovery.archive.BackupArchive.DamagedFileException;
 import dev.pharos.recovery.archive.BackupFile;
 import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.runtime.process.ExitException;
@@ -35,17 +35,17 @@ import java.util.function.Consumer;
  * Finds the state of a moment in a backup: the last snapshot before it, and the changes from there on. It returns
  * exactly that state, or fails and says which moment can be restored instead.
  *
- * <p>A backup is read when something has gone wrong, so any of its files may be damaged or missing. If a snapshot is,
- * the reader tries the one before it. A damaged file of changes is skipped, because files may overlap; each one says
- * where it begins, so the next one shows whether there is a gap. Such problems are collected, and become warnings if
- * the moment is reached without those files, and the causes of the failure otherwise. An earlier state is never passed
- * off as the latest one: the archive names its newest file, and the changes must lead that far.
+ * <p>A backup is read when something has gone wrong, so any of its files may be damaged or missing. If a snapshot is
+ * unusable, the reader tries the previous one. A damaged file of changes is skipped, because files may overlap; each
+ * one says where it begins, so the next one shows whether there is a gap. Such problems are collected, and become
+ * warnings if the moment is reached without those files, and the causes of the failure otherwise. An earlier state is
+ * never passed off as the latest one: the archive names its newest file, and the changes must lead that far.
  *
  * <p>The snapshot and the changes stay in temporary files, so a store may be larger than the heap. One thread applies
  * the changes in order, while a small pool fetches the next files, which hides the latency of S3.
  */
 public final class BackupReader {
-    private static final Duration AWAY_TOLERANCE = Duration.ofSeconds(1);
+    private static final Duration OFFLINE_TOLERANCE = Duration.ofSeconds(1);
     private static final int PARALLEL_READS = 8;
 
     private final BackupArchive archive;
@@ -53,10 +53,10 @@ public final class BackupReader {
     private final ProgressLine progress;
     private final Consumer<String> warnings;
 
-    /** What is wrong with the pieces that were left out. */
+    /** The problems of the files that were skipped. */
     private final List<String> problems = new ArrayList<>();
 
-    /** How far the pieces of a series lead. */
+    /** How far the files of a series lead. */
     private record Reach(StoreImage image, Instant time, boolean isPastMoment) {}
 
     private BackupReader(BackupArchive archive, WorkDirectory work, ProgressLine progress, Consumer<String> warnings) {
@@ -69,13 +69,13 @@ public final class BackupReader {
     /**
      * A continuous backup, or a file of {@code etcdctl snapshot save}.
      *
-     * @param place the path or URL, as it is on the command line
+     * @param location the path or URL, as it is on the command line
      * @param environment has the credentials for S3
      */
-    public record Source(String place, Optional<Path> keyFile, Map<String, String> environment) {
+    public record Source(String location, Optional<Path> keyFile, Map<String, String> environment) {
         public BackupArchive openArchive(WorkDirectory work) throws IOException {
             try {
-                return BackupArchive.open(place, keyFile, environment, work);
+                return BackupArchive.open(location, keyFile, environment, work);
             } catch (IllegalArgumentException invalid) {
                 throw ExitException.badArguments(String.valueOf(invalid.getMessage()));
             }
@@ -94,13 +94,13 @@ public final class BackupReader {
         }
 
         private boolean isFile() {
-            return !place.contains("://") && Files.isRegularFile(RawProcessArguments.path(place));
+            return !location.contains("://") && Files.isRegularFile(RawProcessArguments.path(location));
         }
 
         /** Leaves out the environment, which may contain secrets. */
         @Override
         public String toString() {
-            return place;
+            return location;
         }
     }
 
@@ -114,7 +114,7 @@ public final class BackupReader {
             throws IOException, InterruptedException {
         try {
             if (source.isFile()) {
-                return readFile(RawProcessArguments.path(source.place()), moment, work, progress);
+                return readFile(RawProcessArguments.path(source.location()), moment, work, progress);
             }
             try (BackupArchive archive = source.openArchive(work)) {
                 return new BackupReader(archive, work, progress, text -> {
@@ -128,34 +128,34 @@ public final class BackupReader {
         }
     }
 
-    private static StoreImage readFile(Path file, Moment moment, WorkDirectory work, ProgressLine progress)
+    private static StoreImage readFile(Path path, Moment moment, WorkDirectory work, ProgressLine progress)
             throws IOException {
         if (moment instanceof Moment.Time) {
             throw ExitException.badArguments(ByteText.ofUnicode(
-                    file + " is a snapshot, which has no times; give a revision, or the folder of pharos backup"));
+                    path + " is a snapshot, which records no times; specify a revision, or use a continuous backup"));
         }
-        long bytes = Files.size(file);
-        if (!SnapshotFileDigest.hasDigest(file)
-                || !SnapshotFileDigest.digests(file, read -> progress.showPercentage("checking", read, bytes))
+        long bytes = Files.size(path);
+        if (!SnapshotFileDigest.hasDigest(path)
+                || !SnapshotFileDigest.digests(path, read -> progress.showPercentage("checking", read, bytes))
                         .match()) {
-            throw new IllegalStateException(file + " is damaged, or not from 'etcdctl snapshot save'; for a continuous"
-                    + " backup, name its folder");
+            throw new IllegalStateException(path + " is damaged, or was not written by 'etcdctl snapshot save';"
+                    + " for a continuous backup, specify its directory");
         }
-        return StoreImage.of(file, moment, work);
+        return StoreImage.of(path, moment, work);
     }
 
     private StoreImage read(Moment moment) throws IOException, InterruptedException {
         List<BackupFile> snapshots = archive.snapshots();
         if (snapshots.isEmpty()) {
             throw new IllegalStateException(
-                    "there is no backup in " + archive + ": it has no folder snapshots with a snapshot");
+                    "there is no backup in " + archive + ": no snapshot was found under snapshots/");
         }
         Optional<BackupFile> latest = moment instanceof Moment.Latest ? findLatest() : Optional.empty();
         List<BackupFile> candidates = new ArrayList<>(
-                snapshots.stream().filter(piece -> isAtOrBefore(piece, moment)).toList());
+                snapshots.stream().filter(file -> isAtOrBefore(file, moment)).toList());
         // The series that was written last, even if a wrong clock has dated another one later.
         candidates.sort(
-                Comparator.comparing(piece -> latest.map(BackupFile::series).equals(Optional.of(piece.series()))));
+                Comparator.comparing(file -> latest.map(BackupFile::series).equals(Optional.of(file.series()))));
         Collections.reverse(candidates);
         if (candidates.isEmpty()) {
             return readBeforeSnapshots(snapshots.get(0), moment);
@@ -169,36 +169,36 @@ public final class BackupReader {
                     throw failure(
                             moment,
                             candidates.size() < snapshots.size(),
-                            "The latest moment before it that can be restored is revision "
+                            "The closest earlier point that can be restored is revision "
                                     + reach.image().revision() + ", at " + reach.time() + ": use --to "
                                     + reach.image().revision());
                 }
                 problems.forEach(problem ->
-                        warnings.accept("warning: " + problem + "; this moment doesn't need it, but others may"));
+                        warnings.accept("warning: " + problem + "; this restore is not affected, but others may be"));
                 return reach.image();
             }
         }
-        throw failure(moment, false, "No snapshot before it can be read");
+        throw failure(moment, false, "No snapshot from before that point is readable");
     }
 
     private Optional<BackupFile> findLatest() throws IOException {
         try {
             Optional<BackupFile> latest = archive.latest();
             if (latest.isEmpty()) {
-                problems.add("the file latest is missing, so later files may be missing, too");
+                problems.add("the file 'latest' is missing, so the newest backup files may be missing too");
             }
             return latest;
-        } catch (DamagedPieceException damage) {
+        } catch (DamagedFileException damage) {
             problems.add("the file " + damage.getMessage());
             return Optional.empty();
         }
     }
 
-    private static boolean isAtOrBefore(BackupFile piece, Moment moment) {
+    private static boolean isAtOrBefore(BackupFile file, Moment moment) {
         if (moment instanceof Moment.Revision revision) {
-            return piece.revision() <= revision.number();
+            return file.revision() <= revision.number();
         }
-        return !(moment instanceof Moment.Time time) || !piece.time().isAfter(time.instant());
+        return !(moment instanceof Moment.Time time) || !file.time().isAfter(time.instant());
     }
 
     private boolean isEnough(Reach reach, Moment moment, Optional<BackupFile> latest) {
@@ -222,29 +222,29 @@ public final class BackupReader {
         Optional<SnapshotFile> snapshot = moment instanceof Moment.Revision ? fetch(oldest) : Optional.empty();
         if (snapshot.isPresent()) {
             warnings.accept(
-                    "warning: that is before the first snapshot, so the users and roles are those of " + oldest.time());
+                    "warning: the revision precedes the first snapshot, so users and roles are as of " + oldest.time());
             return StoreImage.of(snapshot.get().path(), moment, work);
         }
-        throw new IllegalStateException(archive + " doesn't have " + moment + ": " + String.join("; ", problems)
-                + (problems.isEmpty() ? "" : "; ") + "it begins with revision " + oldest.revision() + ", at "
+        throw new IllegalStateException(archive + " does not contain " + moment + ": " + String.join("; ", problems)
+                + (problems.isEmpty() ? "" : "; ") + "the backup begins at revision " + oldest.revision() + ", at "
                 + oldest.time());
     }
 
     private IllegalStateException failure(Moment moment, boolean hasLaterSnapshot, String advice) {
         // One cause, such as a wrong key, may concern every file.
         List<String> causes = problems.isEmpty()
-                ? List.of(hasLaterSnapshot ? "the backup has a gap at that moment" : "the backup doesn't go that far")
+                ? List.of(hasLaterSnapshot ? "the backup has a gap at that point" : "the backup ends before that point")
                 : problems.subList(0, Math.min(2, problems.size()));
         return new IllegalStateException(
-                "cannot get " + moment + " from " + archive + ": " + String.join("; ", causes) + ". " + advice);
+                "cannot read " + moment + " from " + archive + ": " + String.join("; ", causes) + ". " + advice);
     }
 
-    private Optional<SnapshotFile> fetch(BackupFile piece) throws IOException {
+    private Optional<SnapshotFile> fetch(BackupFile file) throws IOException {
         try {
-            Path file = archive.readSnapshot(
-                    piece, bytes -> progress.show("reading the snapshot: " + EtcdNumberFormat.size(bytes)));
-            return Optional.of(SnapshotFile.read(file));
-        } catch (DamagedPieceException damage) {
+            Path path = archive.readSnapshot(
+                    file, bytes -> progress.show("reading the snapshot: " + EtcdNumberFormat.size(bytes)));
+            return Optional.of(SnapshotFile.read(path));
+        } catch (DamagedFileException damage) {
             problems.add(damage.getMessage());
             return Optional.empty();
         }
@@ -252,38 +252,38 @@ public final class BackupReader {
 
     private Reach follow(BackupFile start, SnapshotFile snapshot, Moment moment)
             throws IOException, InterruptedException {
-        List<BackupFile> pieces = archive.changes(start.series(), snapshot.revision());
+        List<BackupFile> files = archive.changes(start.series(), snapshot.revision());
         Instant time = start.time();
         ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_READS);
         try (ChangeLog log = new ChangeLog(snapshot, work.newPath())) {
             Deque<Future<Changes>> reads = new ArrayDeque<>();
-            for (int done = 0; done < pieces.size(); done++) {
-                while (reads.size() < PARALLEL_READS && done + reads.size() < pieces.size()) {
-                    BackupFile ahead = pieces.get(done + reads.size());
+            for (int done = 0; done < files.size(); done++) {
+                while (reads.size() < PARALLEL_READS && done + reads.size() < files.size()) {
+                    BackupFile ahead = files.get(done + reads.size());
                     reads.add(threads.submit(() -> archive.readChanges(ahead)));
                 }
-                progress.show("reading the changes: file " + (done + 1) + " of at most " + pieces.size());
+                progress.show("reading the changes: file " + (done + 1) + " of at most " + files.size());
                 Optional<Changes> read = await(reads.remove());
                 if (read.isEmpty()) {
                     continue;
                 }
                 Changes changes = read.get();
                 if (!log.reaches(changes)) {
-                    problems.add("the changes before " + pieces.get(done).name() + " are missing");
+                    problems.add("the changes before " + files.get(done).name() + " are missing");
                     break;
                 }
                 long before = log.revision();
                 log.addRecords(changes);
-                if (!isAtOrBefore(pieces.get(done), moment)) {
+                if (!isAtOrBefore(files.get(done), moment)) {
                     if (changes.getAccountsUnsure()) {
-                        warnings.accept("warning: users or roles changed at an unknown moment around then, while"
-                                + " the backup was behind; they are those of "
+                        warnings.accept("warning: users or roles changed at an unknown time while the backup was"
+                                + " behind; they are restored as of "
                                 + time + ", so check them");
                     }
                     return within(changes, moment, new StoreImage(snapshot, log, before, Optional.of(time)));
                 }
                 log.addAccounts(changes);
-                time = Collections.max(List.of(time, pieces.get(done).time()));
+                time = Collections.max(List.of(time, files.get(done).time()));
             }
             return new Reach(new StoreImage(snapshot, log, log.revision(), Optional.of(time)), time, false);
         } finally {
@@ -299,13 +299,14 @@ public final class BackupReader {
                     .mapToLong(RevisionTime::getRevision)
                     .reduce(before.revision(), Math::max);
             for (RevisionTime next : changes.getTimesList()) {
-                long away = next.getAwaySinceMillis();
+                long offline = next.getAwaySinceMillis();
                 if (next.getRevision() > revision
-                        && away != 0
-                        && away + AWAY_TOLERANCE.toMillis() < time.instant().toEpochMilli()) {
+                        && offline != 0
+                        && offline + OFFLINE_TOLERANCE.toMillis()
+                                < time.instant().toEpochMilli()) {
                     throw new IllegalStateException(
-                            "the backup doesn't know the revision of " + time + ", because its member was away from "
-                                    + Instant.ofEpochMilli(away) + " to " + Instant.ofEpochMilli(next.getMillis())
+                            "cannot determine the revision at " + time + ", because the source member was offline from "
+                                    + Instant.ofEpochMilli(offline) + " to " + Instant.ofEpochMilli(next.getMillis())
                                     + "; choose a revision from " + revision + " to " + next.getRevision());
                 }
             }
@@ -321,12 +322,12 @@ public final class BackupReader {
         return new Reach(before.at(revision, time), time, true);
     }
 
-    /** Returns nothing for a damaged piece; the next one shows whether it was needed. */
+    /** Returns empty for a damaged file; the next file shows whether it was needed. */
     private Optional<Changes> await(Future<Changes> read) throws IOException, InterruptedException {
         try {
             return Optional.of(read.get());
         } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof DamagedPieceException damage) {
+            if (failed.getCause() instanceof DamagedFileException damage) {
                 problems.add(damage.getMessage());
                 return Optional.empty();
             }

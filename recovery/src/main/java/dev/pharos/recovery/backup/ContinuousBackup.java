@@ -4,7 +4,7 @@ import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recovery.archive.BackupArchive;
-import dev.pharos.recovery.archive.BackupArchive.DamagedPieceException;
+import dev.pharos.recovery.archive.BackupArchive.DamagedFileException;
 import dev.pharos.recovery.archive.BackupFile;
 import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.runtime.process.ShutdownSignals;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a backup current: asks the cluster for its changes every second, stores them every few seconds, and takes a
- * snapshot now and then.
+ * snapshot periodically.
  *
  * <pre>
  *   cluster -> ContinuousBackup -> BackupArchive -> BackupReader -> StoreImage -> NewCluster -> data directories
@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * the changes that follow it without a gap. That is at most one file, even during an outage, because the cluster keeps
  * its history: after any failure, and after a restart, the backup continues from the end of the archive. If the cluster
  * cannot continue from there, for example after a compaction or a restore, a new series begins with a snapshot. A
- * revision never means two things in one archive, so a cluster that is not a successor of the last one is refused.
+ * revision never means two things in one archive, so a cluster that is not a successor of the last one is rejected.
  *
  * <p>The caller's thread owns the state. A second thread deletes old files and takes the snapshots within a series,
  * during which the changes continue; {@code snapshotDue} is the only mutable field that it uses.
@@ -69,10 +69,10 @@ public final class ContinuousBackup implements AutoCloseable {
 
     private static final Duration SNAPSHOT_RETRY_INTERVAL = Duration.ofMinutes(1);
 
-    /** Changes that were read don't wait long for a member that hangs. */
+    /** Limits how long a hung member can delay the storing of changes that were already read. */
     private static final Duration PENDING_READ_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final long MAX_PIECE_BYTES = 4 << 20;
+    private static final long MAX_FILE_BYTES = 4 << 20;
 
     /** New series take a tenth of the time at most, even if a client compacts all history again and again. */
     private static final int SERIES_PAUSE_FACTOR = 9;
@@ -89,16 +89,16 @@ public final class ContinuousBackup implements AutoCloseable {
     private final ExecutorService snapshots =
             Executors.newSingleThreadExecutor(task -> new Thread(task, "backup-snapshot"));
 
-    /** The newest piece in the archive. */
+    /** The newest file in the archive. */
     private @Nullable BackupFile last;
 
-    /** Where that ends; null if there is no series to continue. */
+    /** Where the newest file ends; null if there is no series to continue. */
     private @Nullable BackupPosition stored;
 
-    /** What was read after that. */
+    /** The changes that were read but are not stored yet. */
     private Changes.@Nullable Builder pending;
 
-    /** The end of another cluster's series, which this process has succeeded, and until when it looks at it. */
+    /** The end of another cluster's series, which this backup continues. It is monitored for a while. */
     private @Nullable BackupFile predecessor;
 
     private Instant predecessorWatchedUntil = Instant.MIN;
@@ -110,7 +110,7 @@ public final class ContinuousBackup implements AutoCloseable {
     private Future<?> snapshot = CompletableFuture.completedFuture(null);
     private volatile Instant snapshotDue = Instant.MIN;
     private String problem = "";
-    private boolean hasAnswer;
+    private boolean hasResponse;
     private boolean lacksChanges;
 
     public ContinuousBackup(
@@ -135,7 +135,7 @@ public final class ContinuousBackup implements AutoCloseable {
         snapshots.awaitTermination(1, TimeUnit.DAYS);
     }
 
-    /** Goes on until it is told to stop. Only a refusal at the start ends it, since that is usually a wrong flag. */
+    /** Runs until a shutdown signal. Fails on a rejection only at the start, where a wrong flag is the usual cause. */
     public void runUntil(Supplier<ShutdownSignals> stop) throws IOException, InterruptedException {
         isContinuous = true;
         boolean isResumed = false;
@@ -149,7 +149,7 @@ public final class ContinuousBackup implements AutoCloseable {
                 startSnapshotIfDue();
                 report("");
             } catch (IOException | UncheckedIOException | CallFailedException failure) {
-                if (!hasAnswer && failure instanceof CallFailedException call && !call.isTransient()) {
+                if (!hasResponse && failure instanceof CallFailedException call && !call.isTransient()) {
                     throw call;
                 }
                 if (!isResumed && !isOutage(failure)) {
@@ -180,8 +180,8 @@ public final class ContinuousBackup implements AutoCloseable {
 
     private static String describe(Exception failure) {
         if (failure instanceof CallFailedException call && call.is(EtcdError.USER_EMPTY)) {
-            return "the cluster requires a login that this backup does not have yet."
-                    + " After a restore, that passes by itself; otherwise add --user";
+            return "the cluster requires authentication, and the backup is not logged in."
+                    + " After a restore, this resolves automatically; otherwise add --user";
         }
         return failure instanceof IOException io ? FileErrorText.of(io) : String.valueOf(failure.getMessage());
     }
@@ -190,8 +190,8 @@ public final class ContinuousBackup implements AutoCloseable {
         if (!newProblem.equals(problem)) {
             log.accept(
                     newProblem.isEmpty()
-                            ? "the backup is current again"
-                            : "the backup is behind, and keeps trying: " + newProblem);
+                            ? "the backup is up to date again"
+                            : "the backup is behind and will retry: " + newProblem);
             problem = newProblem;
         }
     }
@@ -201,10 +201,10 @@ public final class ContinuousBackup implements AutoCloseable {
         Optional<BackupFile> latest;
         try {
             latest = archive.latest();
-        } catch (DamagedPieceException foreign) {
+        } catch (DamagedFileException foreign) {
             throw new IllegalStateException(
                     "cannot continue the backup in " + archive + ": its file " + foreign.getMessage()
-                            + ". To start a new backup, choose another place with --to",
+                            + ". To start a new backup, choose another destination with --to",
                     foreign);
         }
         if (known.isEmpty()) {
@@ -212,7 +212,7 @@ public final class ContinuousBackup implements AutoCloseable {
         }
         BackupFile newest = Collections.max(
                 known, Comparator.comparingLong(BackupFile::revision).thenComparing(BackupFile::name));
-        last = latest.filter(piece -> piece.series().equals(newest.series())).orElse(newest);
+        last = latest.filter(file -> file.series().equals(newest.series())).orElse(newest);
         if (!schedule.snapshotsNow()) {
             snapshotDue = Collections.min(List.of(newest.time(), Instant.now())).plus(schedule.snapshotInterval());
         }
@@ -223,14 +223,14 @@ public final class ContinuousBackup implements AutoCloseable {
 
     private void continueAfter(BackupFile end, BackupFile reached) throws IOException {
         if (reached.revision() < end.revision()) {
-            log.accept("starting again with a snapshot, because a file after " + reached.name() + " is missing");
+            log.accept("taking a new snapshot, because a file after " + reached.name() + " is missing");
             return;
         }
         try {
             stored = archive.readChanges(end).getTo();
             log.accept("continuing the backup in " + archive + " after revision " + stored.getRevision());
-        } catch (DamagedPieceException damage) {
-            log.accept("starting again with a snapshot, because " + damage.getMessage());
+        } catch (DamagedFileException damage) {
+            log.accept("taking a new snapshot, because " + damage.getMessage());
         }
     }
 
@@ -243,7 +243,7 @@ public final class ContinuousBackup implements AutoCloseable {
                     pending == null ? stored : pending.getTo(),
                     restorableMillis(),
                     pendingBytes > 0 && !isCatchingUp ? PENDING_READ_TIMEOUT : cluster.timeout());
-            hasAnswer = true;
+            hasResponse = true;
             if (page.isEmpty()) {
                 backUpWithoutChanges();
                 return;
@@ -261,11 +261,11 @@ public final class ContinuousBackup implements AutoCloseable {
         }
     }
 
-    /** A change of the users ends a file, which has only one state of them. */
+    /** A change to users or roles ends a file, because a file holds only one version of them. */
     private void storeIfDue() throws IOException {
         Duration interval = pendingBytes == 0 ? IDLE_WRITE_INTERVAL : WRITE_INTERVAL;
         if ((pending != null && pending.hasAccounts())
-                || pendingBytes >= MAX_PIECE_BYTES
+                || pendingBytes >= MAX_FILE_BYTES
                 || System.nanoTime() - storedAtNanos >= interval.toNanos()) {
             store();
         }
@@ -282,7 +282,7 @@ public final class ContinuousBackup implements AutoCloseable {
         return stored == null ? 0 : stored.getMillis();
     }
 
-    /** Returns nothing if the server has no such call. */
+    /** Returns empty if the server does not implement the RPC. */
     private Optional<Changes> read(@Nullable BackupPosition after, long restorableMillis, Duration timeout)
             throws InterruptedException {
         ChangesRequest.Builder request = ChangesRequest.newBuilder().setRestorableMillis(restorableMillis);
@@ -319,9 +319,9 @@ public final class ContinuousBackup implements AutoCloseable {
     }
 
     private void write(String series, long number, Changes changes) throws IOException {
-        BackupFile piece = BackupFile.changes(series, changes.getTo(), number);
-        archive.writeChanges(piece, changes);
-        last = piece;
+        BackupFile file = BackupFile.changes(series, changes.getTo(), number);
+        archive.writeChanges(file, changes);
+        last = file;
         stored = changes.getTo();
         storedAtNanos = System.nanoTime();
         pending = null;
@@ -336,7 +336,7 @@ public final class ContinuousBackup implements AutoCloseable {
         String reason = start.getDiscontinuity().isEmpty() ? "" : ", because " + start.getDiscontinuity();
         requireEndOfPause(reason);
         long startNanos = System.nanoTime();
-        log.accept("taking a first snapshot for " + archive + reason);
+        log.accept("taking a base snapshot for " + archive + reason);
         String series = newSeries(Instant.ofEpochMilli(position.getMillis()), position.getClusterId());
         if (last != null && last.clusterId() != position.getClusterId()) {
             predecessor =
@@ -358,7 +358,7 @@ public final class ContinuousBackup implements AutoCloseable {
 
     private void requireEndOfPause(String reason) throws IOException {
         if (System.nanoTime() - nextSeriesNanos < 0) {
-            throw new IOException("it needs a snapshot" + reason + ", and waits to spare the cluster");
+            throw new IOException("a new snapshot is needed" + reason + ", but is delayed to limit cluster load");
         }
     }
 
@@ -367,17 +367,17 @@ public final class ContinuousBackup implements AutoCloseable {
         nextSeriesNanos = now + Math.min(SERIES_PAUSE_FACTOR * (now - startNanos), max.toNanos());
     }
 
-    /** A copy that was restored for a test looks like a successor, but the backup of the original goes on. */
+    /** A copy that was restored for a test looks like a successor, but the original's backup continues. */
     private void requirePredecessorEnded(String ownSeries) throws IOException {
         BackupFile end = predecessor;
         if (end != null
                 && Instant.now().isBefore(predecessorWatchedUntil)
                 && archive.changes(end.series(), end.revision()).stream()
-                        .anyMatch(piece -> piece.number() > end.number())) {
+                        .anyMatch(file -> file.number() > end.number())) {
             archive.deleteSeries(ownSeries);
             pending = null;
-            throw new IllegalStateException(archive + " has the backup of a cluster that still runs; this one was"
-                    + " restored from it, and needs another place with --to");
+            throw new IllegalStateException(archive + " is still in use by the backup of the cluster from which this"
+                    + " cluster was restored; choose another destination with --to");
         }
     }
 
@@ -391,9 +391,10 @@ public final class ContinuousBackup implements AutoCloseable {
         boolean isSame = !isOtherHistory && clusterId == last.clusterId();
         if (revision < (isSame ? last.revision() : Math.max(last.revision() + 1, NewCluster.MIN_JUMP))) {
             throw new IllegalStateException(archive
-                    + " has the backup of another cluster, or of data that this one has lost: it goes up to revision "
-                    + last.revision() + ", and this cluster is at " + revision
-                    + ". Restore that backup, or choose another place with --to");
+                    + " contains the backup of another cluster, or data that this cluster has lost:"
+                    + " the backup ends at revision "
+                    + last.revision() + ", and the cluster is at revision " + revision
+                    + ". Check --endpoints, restore the backup, or choose another destination with --to");
         }
     }
 
@@ -401,12 +402,12 @@ public final class ContinuousBackup implements AutoCloseable {
         return BackupFile.newSeries(start, clusterId, last == null ? newBackupId : last.backupId());
     }
 
-    /** etcd doesn't tell the passwords of users, nor which of its histories a revision belongs to. */
+    /** Takes only snapshots: etcd exposes neither password hashes nor the history to which a revision belongs. */
     private void backUpWithoutChanges() throws IOException, InterruptedException {
         if (!lacksChanges) {
             lacksChanges = true;
-            log.accept("the server is etcd, an agent or a proxy, so there are only snapshots, and what is written after"
-                    + " the last one would be lost; name only members of Pharos in --endpoints to have all changes");
+            log.accept("the server is etcd, an agent or a proxy, so only snapshots are backed up, and later writes"
+                    + " would be lost; to back up every change, list only Pharos members in --endpoints");
         }
         if (stored == null && (!isContinuous || Instant.now().isAfter(snapshotDue))) {
             requireEndOfPause("");
@@ -417,21 +418,21 @@ public final class ContinuousBackup implements AutoCloseable {
                             .status(StatusRequest.getDefaultInstance(), cluster.timeout()))
                     .getHeader()
                     .getClusterId();
-            Path file = work.newPath();
+            Path path = work.newPath();
             try {
-                long revision = SnapshotFile.download(cluster.client(), file).revision();
+                long revision = SnapshotFile.download(cluster.client(), path).revision();
                 requireSuccessor(clusterId, revision, false);
-                BackupFile piece = BackupFile.snapshot(newSeries(Instant.now(), clusterId), revision, Instant.now());
-                keep(piece, file);
-                archive.markLatest(piece);
-                last = piece;
+                BackupFile file = BackupFile.snapshot(newSeries(Instant.now(), clusterId), revision, Instant.now());
+                keep(file, path);
+                archive.markLatest(file);
+                last = file;
                 deleteOld();
             } finally {
                 pauseAfter(startNanos, SNAPSHOT_RETRY_INTERVAL);
-                Files.deleteIfExists(file);
+                Files.deleteIfExists(path);
             }
         } else if (stored != null) {
-            throw new IOException("the server doesn't tell its changes any more");
+            throw new IOException("the server no longer provides changes; list only Pharos members in --endpoints");
         }
     }
 
@@ -448,7 +449,7 @@ public final class ContinuousBackup implements AutoCloseable {
                     deleteOld();
                 } catch (IOException | RuntimeException failure) {
                     snapshotDue = Instant.now().plus(SNAPSHOT_RETRY_INTERVAL);
-                    log.accept("a snapshot has failed, and is taken again in a minute: " + describe(failure));
+                    log.accept("the snapshot failed and will be retried in a minute: " + describe(failure));
                 }
                 return null;
             });
@@ -457,9 +458,9 @@ public final class ContinuousBackup implements AutoCloseable {
 
     /** Uses no field but {@link #snapshotDue}, so it may run on either thread. */
     private void takeSnapshot(String ofSeries, BackupPosition before) throws IOException, InterruptedException {
-        Path file = work.newPath();
+        Path path = work.newPath();
         try {
-            SnapshotFile content = SnapshotFile.download(cluster.client(), file);
+            SnapshotFile content = SnapshotFile.download(cluster.client(), path);
             long revision = content.revision();
             // Another cluster may have taken the address meanwhile.
             BackupPosition after = read(null, 0, cluster.timeout())
@@ -472,17 +473,16 @@ public final class ContinuousBackup implements AutoCloseable {
                     || revision > after.getRevision()) {
                 throw new IOException("the snapshot came from a member that is behind, or from another cluster");
             }
-            keep(BackupFile.snapshot(ofSeries, revision, Instant.ofEpochMilli(after.getMillis())), file);
+            keep(BackupFile.snapshot(ofSeries, revision, Instant.ofEpochMilli(after.getMillis())), path);
         } finally {
-            Files.deleteIfExists(file);
+            Files.deleteIfExists(path);
         }
     }
 
-    private void keep(BackupFile piece, Path file) throws IOException {
-        archive.writeSnapshot(piece, file);
+    private void keep(BackupFile file, Path path) throws IOException {
+        archive.writeSnapshot(file, path);
         snapshotDue = Instant.now().plus(schedule.snapshotInterval());
-        log.accept(
-                "stored a snapshot of revision " + piece.revision() + ", " + EtcdNumberFormat.size(Files.size(file)));
+        log.accept("stored a snapshot of revision " + file.revision() + ", " + EtcdNumberFormat.size(Files.size(path)));
     }
 
     private void deleteOld() {
@@ -492,7 +492,7 @@ public final class ContinuousBackup implements AutoCloseable {
                 log.accept("deleted " + deleted + " old snapshots with their changes");
             }
         } catch (IOException | IllegalStateException failure) {
-            log.accept("old files stay until the next snapshot: " + describe(failure));
+            log.accept("cannot delete old files; will retry after the next snapshot: " + describe(failure));
         }
     }
 

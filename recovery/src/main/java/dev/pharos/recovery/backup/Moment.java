@@ -53,14 +53,14 @@ public sealed interface Moment {
             boolean isAge = !text.contains(":");
             Instant time = isAge ? clock.instant().minus(parseAge(text)) : parseTime(text.replace(' ', 'T'), clock);
             if (time.isAfter(clock.instant())) {
-                throw ExitException.badArguments("--" + flag + " " + text + " is in the future: it is "
+                throw ExitException.badArguments("--" + flag + " " + text + " is in the future: the current time is "
                         + ZonedDateTime.now(clock)
                                 .truncatedTo(ChronoUnit.SECONDS)
                                 .toOffsetDateTime());
             }
             return new Time(time, isAge);
         } catch (DateTimeException | IllegalArgumentException | ArithmeticException malformed) {
-            throw ExitException.badArguments("--" + flag + " takes " + FORMS + "; not \"" + text + "\"");
+            throw ExitException.badArguments("--" + flag + " must be " + FORMS + "; got \"" + text + "\"");
         }
     }
 

@@ -27,12 +27,12 @@ import java.util.stream.Collectors;
  * Builds the data directories of a cluster that succeeds another one, for every restore and recovery. It has another
  * ID, and begins at a revision that no cluster before it has used.
  *
- * @param database what all members get
- * @param revision the first one of the new cluster
+ * @param database the database file for all members
+ * @param revision the first revision of the new cluster
  * @param token for {@code --initial-cluster-token}; it keeps former members out
  */
 public record NewCluster(Path database, long revision, long keys, String token, Duration leaseWait) {
-    /** The step if the clock is of no use. No new cluster begins below it. */
+    /** The revision increment if the clock is unusable. No new cluster begins below this revision. */
     static final long MIN_JUMP = 1_000_000_000;
 
     private static final long MIN_CLOCK_LEAD = 1_000_000;
@@ -40,7 +40,7 @@ public record NewCluster(Path database, long revision, long keys, String token, 
     /** Writes the database. */
     public static NewCluster of(StoreImage image, Duration leaseWait, WorkDirectory work, ProgressLine progress)
             throws IOException {
-        // Nobody knows how far the former cluster got, nor what was restored from this backup before. But no cluster
+        // The last revision of the old cluster, and of earlier restores of this backup, is unknown. But no cluster
         // makes a million revisions in a second, so the clock in microseconds is ahead of them all.
         long clock = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
         long known = Math.max(image.revision(), image.snapshot().revision());
@@ -51,7 +51,7 @@ public record NewCluster(Path database, long revision, long keys, String token, 
     }
 
     /**
-     * Creates the data directory of one member. Its content appears as a whole.
+     * Creates the data directory of one member. Its content appears atomically.
      *
      * @param members as for {@code --initial-cluster}
      */
@@ -91,21 +91,21 @@ public record NewCluster(Path database, long revision, long keys, String token, 
                 .collect(Collectors.joining(","));
     }
 
-    /** Says what clients will notice. */
+    /** Describes what clients will notice. */
     public String consequences() {
-        return "The cluster goes on at revision " + revision + ", so fencing tokens grow and watches start again.\n"
-                + "All leases from before have ended. Locks and instances whose TTL is longer than "
+        return "The new cluster starts at revision " + revision + ", so fencing tokens increase and watches restart.\n"
+                + "All earlier leases have ended. Locks and instances whose TTL is longer than "
                 + GoDuration.format(leaseWait) + " stay listed for one more TTL, even if their owners are gone."
                 + (leaseWait.isZero()
                         ? ""
-                        : " So that their holders notice that first, the members wait for "
-                                + GoDuration.format(leaseWait) + " before they serve.")
+                        : " The members wait for " + GoDuration.format(leaseWait)
+                                + " before they serve clients, so that lock holders notice first.")
                 + "\n";
     }
 
-    /** Says how further members join one with this entry of {@code --initial-cluster}. */
+    /** Explains how other members join the member with this entry of {@code --initial-cluster}. */
     public static String howToGrow(String member) {
-        return "When it serves, start each further member on an empty data directory, with its usual flags and:\n"
+        return "Once this member is serving, start the others with empty data directories, their usual flags, and:\n"
                 + "  --auto-join --initial-cluster-state existing --initial-cluster " + member + ",NAME=ITS-PEER-URL\n";
     }
 }

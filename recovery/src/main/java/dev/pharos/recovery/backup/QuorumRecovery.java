@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 
 /**
  * The steps of {@code pharos cluster recover} that are the same for a cluster on this machine and for one on several:
- * compares the data of stopped members, asks, and turns the most complete into a new cluster. One command uses it.
+ * compares the data of stopped members, asks, and turns the best data into a new cluster. One command uses it.
  */
 public final class QuorumRecovery {
     private static final int PROBE_TIMEOUT_MILLIS = 2000;
@@ -76,7 +76,7 @@ public final class QuorumRecovery {
         this.warnings = warnings;
     }
 
-    /** Shows what each of these members has, by their names, and returns the one to go on with. */
+    /** Prints the state of each member, keyed by name, and returns the member to recover from. */
     public StoppedMember compare(Map<String, DataDir> candidates) throws IOException, InterruptedException {
         AlignedColumns table =
                 AlignedColumns.withHead("MEMBER", "TERM", "LAST ENTRY", "REVISION", "LAST CHANGE OF A KEY", "DATA");
@@ -90,7 +90,7 @@ public final class QuorumRecovery {
                         Long.toString(member.log().last().index()),
                         Long.toString(member.revision()),
                         lastChange(member),
-                        member.hasCorruptionAlarm() ? "readable, but the cluster had the alarm CORRUPT" : "sound");
+                        member.hasCorruptionAlarm() ? "readable, but the CORRUPT alarm was active" : "intact");
             } catch (UnusableDataDirException unusable) {
                 table.row(name, "", "", "", "", String.valueOf(unusable.getMessage()));
             }
@@ -101,7 +101,8 @@ public final class QuorumRecovery {
                         .distinct()
                         .count()
                 > 1) {
-            throw new IllegalStateException("these members belong to different clusters; name only those of one");
+            throw new IllegalStateException(
+                    "the members belong to different clusters; name only one cluster's members");
         }
         String best = readable.keySet().stream()
                 .max(Comparator.comparing(readable::get, COMPLETENESS))
@@ -126,21 +127,21 @@ public final class QuorumRecovery {
                         .noneMatch(member -> member.log().identity().memberId() == voter.id()))
                 .map(voter -> voter.hasStarted() ? voter.name() : voter.hexId())
                 .toList();
-        out.accept("Of these, " + name + " has the most complete log.");
+        out.accept("Of the members listed, " + name + " has the most complete Raft log.");
         Optional<BackupReader.Source> backup = options.backup();
         if (backup.isPresent()) {
             compareWithBackup(name, best, backup.get());
         }
         if (2 * unseen.size() < voters.size()) {
-            out.accept("A majority still has its data, so no acknowledged write is lost. If you start those members"
-                    + " instead, locks and watches go on, too.");
+            out.accept("A majority of the members still have their data, so no acknowledged write is lost."
+                    + " If you start those members instead of recovering, locks and watches are preserved too.");
         } else {
-            out.accept("What only " + String.join(", ", unseen)
-                    + " had is lost, even if it was acknowledged: any write after revision "
+            out.accept("Writes that reached only " + String.join(", ", unseen)
+                    + " are lost, even if they were acknowledged: any write after revision "
                     + newerBackup.map(StoreImage::revision).orElse(best.revision()) + " may be missing."
                     + (backup.isPresent()
                             ? ""
-                            : " A continuous backup often has more of them. If you have one, add --from BACKUP."));
+                            : " A continuous backup may contain these writes. To use it, add --from BACKUP."));
         }
     }
 
@@ -148,17 +149,16 @@ public final class QuorumRecovery {
             throws IOException, InterruptedException {
         if (!source.clusterId(work).equals(Optional.of(best.log().identity().clusterId()))) {
             throw new IllegalStateException(
-                    "--from does not name a continuous backup of this cluster. A recovery makes a new cluster,"
-                            + " so if you have already recovered,"
-                            + " use an older backup with pharos cluster restore instead");
+                    "--from is not a continuous backup of this cluster. Each recovery creates a new cluster,"
+                            + " so to use a backup from before an earlier recovery, run pharos cluster restore");
         }
         StoreImage backup = BackupReader.read(source, new Moment.Latest(), work, progress, warnings);
         newerBackup = Optional.of(backup).filter(Predicate.not(imageOf(best)::includes));
-        out.accept("The backup ends with " + backup
+        out.accept("The backup ends at " + backup
                 + (newerBackup.isEmpty()
-                        ? ". " + name + " has all of that, so its data is used."
-                        : ", and has writes that " + name + " lacks, so the backup is used."
-                                + " It has the keys of the v2 API only as of its last snapshot."));
+                        ? ". " + name + " has every write in the backup, so the member's data is used."
+                        : ", and contains writes that " + name + " lacks, so the backup is used."
+                                + " Keys of the v2 API are restored as of the backup's last snapshot."));
     }
 
     private StoreImage imageOf(StoppedMember member) throws IOException {
@@ -173,13 +173,13 @@ public final class QuorumRecovery {
     public NewCluster rebuild(StoppedMember survivor) throws IOException {
         readable.forEach((name, member) -> {
             if (!member.log().last().equals(member.dir().readLog().last())) {
-                throw new IllegalStateException(name + " has written since the comparison. The members are stopped"
-                        + " and their data is unchanged, so run this again");
+                throw new IllegalStateException(name + " has written to its log since the comparison."
+                        + " The members are stopped and no data was replaced; run the command again");
             }
         });
         StoreImage image = newerBackup.isPresent() ? newerBackup.get() : imageOf(survivor);
         NewCluster cluster = NewCluster.of(image, options.leaseWait(), work, progress);
-        out.accept("Recovered " + cluster.keys() + " keys, as they were at " + image + ".");
+        out.accept("Recovered " + cluster.keys() + " keys as of " + image + ".");
         return cluster;
     }
 
@@ -192,17 +192,17 @@ public final class QuorumRecovery {
     public void recoverInPlace(DataDir dir, Optional<Consumer<String>> confirmation)
             throws IOException, InterruptedException {
         if (dir.isBeingReplaced() || dir.inspect() instanceof DataDirContent.RestoredFromBackup) {
-            out.accept(dir.root() + " is recovered already. Start this member as before.");
+            out.accept(dir.root() + " has already been recovered. Start this member as usual.");
             return;
         }
         if (!dir.hasMember()) {
-            throw new IllegalStateException("there is no data of Pharos in " + dir.root());
+            throw new IllegalStateException("there is no Pharos data in " + dir.root() + "; check --data-dir");
         }
         DiskLock lock = lock(dir);
         try {
             StoppedMember survivor = compare(Map.of(dir.root().toString(), dir));
-            out.accept("If other members have their data, too, run this with --dry-run on each. Go on with the"
-                    + " one that has the highest term, and of those the highest last entry.");
+            out.accept("If other members also have their data, run this command with --dry-run on each of them."
+                    + " Recover the member with the highest TERM. If there is a tie, the highest LAST ENTRY wins.");
             if (confirmation.isEmpty()) {
                 return;
             }
@@ -214,7 +214,7 @@ public final class QuorumRecovery {
             String entry =
                     self.peerUrls().stream().map(url -> self.name() + "=" + url).collect(Collectors.joining(","));
             Path former = replace(dir, cluster, self.name(), entry);
-            out.accept(cluster.consequences() + "The former data is in " + former + ". Start this member as before.\n"
+            out.accept(cluster.consequences() + "The old data is in " + former + ". Start this member as usual.\n"
                     + NewCluster.howToGrow(entry).stripTrailing());
         } finally {
             lock.close();
@@ -224,8 +224,8 @@ public final class QuorumRecovery {
     private DiskLock lock(DataDir dir) throws IOException {
         if (!Files.getOwner(dir.member()).equals(Files.getOwner(Files.createFile(work.newPath())))) {
             throw new IllegalStateException(
-                    "run this as the user " + Files.getOwner(dir.member()).getName() + ", who owns " + dir.member()
-                            + "; otherwise the member couldn't read its new files");
+                    "run this command as user " + Files.getOwner(dir.member()).getName() + ", who owns " + dir.member()
+                            + "; otherwise the member cannot read the new files");
         }
         try {
             return FileSystemDisk.at(dir.member()).lock();
@@ -240,14 +240,14 @@ public final class QuorumRecovery {
         for (ClusterMember other : survivor.cluster().sorted()) {
             if (other.id() != self && other.peerUrls().stream().anyMatch(QuorumRecovery::isListening)) {
                 throw new IllegalStateException(
-                        other.name() + " still runs at " + other.peerUrls() + "; stop it first");
+                        other.name() + " is still running at " + other.peerUrls() + "; stop it first");
             }
         }
         return survivor.cluster()
                 .member(self)
                 .filter(ClusterMember::hasStarted)
                 .orElseThrow(() ->
-                        new IllegalStateException("this member has never served, or was removed; choose another one"));
+                        new IllegalStateException("this member never started or was removed; recover another member"));
     }
 
     private static boolean isListening(String url) {
@@ -260,7 +260,7 @@ public final class QuorumRecovery {
         }
     }
 
-    /** Puts the new member in the place of the former one, and returns where that is now. */
+    /** Replaces the member's data with the new data, and returns the directory to which the old data was moved. */
     private Path replace(DataDir dir, NewCluster cluster, String name, String entry) throws IOException {
         DurableDirectories.remove(dir.draft().root());
         cluster.writeMember(dir.draft().root(), Optional.empty(), name, entry, progress);

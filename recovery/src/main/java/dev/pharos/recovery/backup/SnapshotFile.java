@@ -20,19 +20,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A database file of etcd, and how far it goes.
+ * An etcd database file and its range of revisions.
  *
- * @param oldestRevision the first one that isn't compacted
+ * @param oldestRevision the first revision that is not compacted
  * @param accountsVersion see {@link AccountsHistory}
  */
 record SnapshotFile(Path path, long oldestRevision, long revision, long accountsVersion) {
-    private static final Duration SILENCE = Duration.ofMinutes(5);
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
     static SnapshotFile download(Client client, Path file) throws IOException, InterruptedException {
         try (OutputStream out = Files.newOutputStream(file);
                 ResponseStream<SnapshotResponse> stream =
                         client.rpc().maintenance().snapshot()) {
-            for (var part = stream.next(SILENCE); part.isPresent(); part = stream.next(SILENCE)) {
+            for (var part = stream.next(IDLE_TIMEOUT); part.isPresent(); part = stream.next(IDLE_TIMEOUT)) {
                 part.get().getBlob().writeTo(out);
             }
         }
@@ -44,7 +44,7 @@ record SnapshotFile(Path path, long oldestRevision, long revision, long accounts
         }
     }
 
-    /** Reads the file's head; a damaged one gives a {@code BoltDatabaseException}. */
+    /** Reads the file's head; a damaged file causes a {@code BoltDatabaseException}. */
     static SnapshotFile read(Path path) {
         try (BoltDatabase db = BoltDatabase.open(path);
                 BucketCursor row = records(db).rows()) {
@@ -66,7 +66,7 @@ record SnapshotFile(Path path, long oldestRevision, long revision, long accounts
     }
 
     static StoredBucket records(BoltDatabase db) {
-        return db.bucket("key").orElseThrow(() -> new IllegalStateException("the file is not a database of etcd"));
+        return db.bucket("key").orElseThrow(() -> new IllegalStateException("the file is not an etcd database"));
     }
 
     private static long revision(BoltDatabase db, String name) {

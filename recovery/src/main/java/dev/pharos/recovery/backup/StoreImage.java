@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The store as it was at one revision: a snapshot and the changes after it, both in files.
  *
- * @param time about when the cluster had that revision
+ * @param time approximately when the cluster had that revision
  */
 public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision, Optional<Instant> time) {
     /** For a lease that had ended before the backup could ask for it. */
@@ -62,7 +62,7 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
         SnapshotFile snapshot = SnapshotFile.read(file);
         long revision = moment instanceof Moment.Revision wanted ? wanted.number() : snapshot.revision();
         if (revision < snapshot.oldestRevision() || revision > snapshot.revision()) {
-            throw new IllegalStateException("the snapshot doesn't have " + moment + ", only the revisions from "
+            throw new IllegalStateException("the snapshot does not contain " + moment + ", only the revisions from "
                     + snapshot.oldestRevision() + " to " + snapshot.revision());
         }
         try (ChangeLog none = new ChangeLog(snapshot, work.newPath())) {
@@ -133,9 +133,9 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
     /**
      * Writes a database for a new cluster, without members, alarms and history.
      *
-     * <p>No client may go on with a lease: what it did with it after this revision is lost, such as the release of a
-     * lock. So the leases that would expire during the wait are left out, with their keys. The others get new IDs, and
-     * keep their keys for one more TTL.
+     * <p>No client may keep its lease, because its actions after this revision are lost, such as the release of a lock.
+     * So the leases that would expire during the wait are left out, with their keys. The others get new IDs, and keep
+     * their keys for one more TTL.
      *
      * @param newRevision where the new cluster begins; all before it counts as compacted
      * @return the number of keys
@@ -174,7 +174,7 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
     /** Returns the numbers of the records that are the last put of a key which exists. */
     private BitSet findLive(BoltDatabase db, ProgressLine progress) {
         BitSet live = new BitSet();
-        // It needs a fifth of the memory of a map. Its revisions are the numbers of records here.
+        // A key index needs a fifth of the memory of a map. Its revision fields hold record numbers here.
         IndexEditor last = KeyIndex.EMPTY.edit();
         try (Records row = new Records(db)) {
             while (row.next()) {

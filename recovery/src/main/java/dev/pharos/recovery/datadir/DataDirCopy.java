@@ -82,8 +82,8 @@ public final class DataDirCopy {
      */
     public static void runEvenIfLive(Location from, Location to, ProgressLine progress) {
         if (!Files.isDirectory(from.member())) {
-            throw ExitException.error(from.dataDir() + " is not a data directory: it has no directory \"member\";"
-                    + " use the --data-dir of the server");
+            throw ExitException.error(from.dataDir() + " is not a data directory: it has no subdirectory \"member\";"
+                    + " specify the server's --data-dir");
         }
         if (MemberDataDir.at(from.dataDir()).owner() != MemberDataDir.Owner.PHAROS) {
             run(from, to, progress);
@@ -102,7 +102,7 @@ public final class DataDirCopy {
             }
         }
         throw ExitException.error("the member in " + from.dataDir()
-                + " replaces its files faster than they are copied; use etcdctl snapshot save, or stop the member");
+                + " replaces its files faster than they can be copied; use etcdctl snapshot save, or stop the member");
     }
 
     /** The running member has added, changed or removed a file other than by appending to its log. */
@@ -112,8 +112,7 @@ public final class DataDirCopy {
 
     private void run() throws IOException {
         if (!Files.isDirectory(from.wal())) {
-            throw ExitException.error(
-                    "the log of the member is not in " + from.wal() + "; use the --wal-dir of the server");
+            throw ExitException.error("the member's WAL is not in " + from.wal() + "; specify the server's --wal-dir");
         }
         requireUnused(to.dataDir());
         if (to.walDir().isPresent()) {
@@ -188,7 +187,7 @@ public final class DataDirCopy {
         }
     }
 
-    /** Follows symbolic links, with which a log is often put on a disk of its own. */
+    /** Follows symbolic links, which are often used to put the WAL on a separate disk. */
     private void copy(Path source, Path target) throws IOException {
         if (Files.isDirectory(source)) {
             DurableDirectories.createPrivate(target);

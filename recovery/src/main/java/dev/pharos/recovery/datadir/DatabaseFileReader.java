@@ -66,7 +66,7 @@ public final class DatabaseFileReader {
     static StoredBucket keyBucket(BoltDatabase db) {
         return db.bucket("key")
                 .orElseThrow(
-                        () -> ExitException.error("the file has no bucket \"key\", so it is not a database of etcd"));
+                        () -> ExitException.error("the file has no bucket \"key\", so it is not an etcd database"));
     }
 
     /** All rows of a bucket, which must be small; empty if there is no such bucket. */

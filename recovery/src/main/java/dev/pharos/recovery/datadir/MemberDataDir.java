@@ -87,7 +87,7 @@ record MemberDataDir(Path root, Owner owner) {
     }
 
     /**
-     * Takes the lock of etcd, which is a {@code flock}. The JVM has no call for it, so the program {@code flock}
+     * Takes the lock of etcd, which is a {@code flock}. The JVM has no call for it, so the command {@code flock}
      * holds it until its input ends.
      */
     private static DiskLock lockEtcd(Path database) {
@@ -107,11 +107,11 @@ record MemberDataDir(Path root, Owner owner) {
                     .start();
             if (holder.getInputStream().read() != '\n') {
                 end(holder);
-                throw ExitException.error(database + " is in use by another process; stop the etcd first");
+                throw ExitException.error(database + " is in use by another process; stop etcd first");
             }
             return () -> end(holder);
         } catch (IOException missing) {
-            throw ExitException.error("cannot start the program flock, which checks whether an etcd uses " + database
+            throw ExitException.error("cannot run flock, which is needed to check whether etcd is using " + database
                     + "; install util-linux");
         }
     }

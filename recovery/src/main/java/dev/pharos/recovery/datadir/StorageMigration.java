@@ -45,7 +45,7 @@ public final class StorageMigration {
     private final ProgressLine progress;
     private final ToolLog log;
 
-    /** Whether to change the storage version even if the migration is refused. */
+    /** Whether to change the storage version even if the migration is rejected. */
     public enum Force {
         NEVER,
         IF_REJECTED
@@ -105,7 +105,7 @@ public final class StorageMigration {
     /** A member of Pharos has its own storage, which no release of etcd reads. */
     private static void rejectPharos(Path dataDir, StorageVersion version, ToolLog log) {
         if (!version.equals(NEWEST)) {
-            throw ExitException.error(dataDir + " is the data directory of a member of Pharos, which etcd cannot read;"
+            throw ExitException.error(dataDir + " is the data directory of a Pharos member, which etcd cannot read;"
                     + " save a snapshot and restore it instead");
         }
         log.info(CALLER, "storage version up-to-date", version(version));

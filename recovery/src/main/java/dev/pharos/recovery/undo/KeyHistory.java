@@ -47,7 +47,7 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
     private static final Duration MIN_TIMEOUT = Duration.ofMinutes(1);
     private static final long NO_WATCH = -1;
 
-    /** Before 3.4.25, etcd reports progress while a watch still catches up, so one report does not prove the end. */
+    /** Before 3.4.25, etcd reports progress while a watch still catches up, so a single report proves nothing. */
     private static final int REPORTS_OF_ETCD = 10;
 
     /** Asks a member for the times of revisions. Throws an {@link ExitException} if the server is not Pharos. */
@@ -143,7 +143,7 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
                 if (writtenBetween.contains(key)) {
                     throw new IllegalStateException("nothing was changed: a revision that is not in the list wrote "
                             + key.toStringUtf8() + " before revision "
-                            + event.getKv().getModRevision() + " did. Revert one range at a time, the newest first");
+                            + event.getKv().getModRevision() + " did. Revert one range at a time, newest first");
                 }
                 changed.add(key);
                 if (isPermanentDeletion(event)) {
@@ -153,7 +153,7 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
         });
         if (compacted.isEmpty() && changed.isEmpty()) {
             throw ExitException.error("revision " + revisions + " changed no key with this prefix; to list the"
-                    + " changes, leave out --revision");
+                    + " changes, omit --revision");
         }
         return compacted.isPresent()
                 ? Optional.empty()
@@ -184,9 +184,9 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
                     .get("revision")
                     .getAsLong();
         } catch (ExitException noMember) {
-            throw ExitException.error("only members of Pharos know the times of revisions; give a revision");
+            throw ExitException.error("only Pharos members record revision times; specify a revision instead");
         } catch (IllegalArgumentException unknown) {
-            throw ExitException.error(unknown.getMessage() + ". If a backup has that moment, add --from");
+            throw ExitException.error(unknown.getMessage() + ". If a backup covers that time, add --from");
         }
     }
 
@@ -238,7 +238,7 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
             received.add(() -> {
                 throw failure.isPresent()
                         ? failure.get().rethrown()
-                        : ExitException.error("the server closed the connection while it sent the history; try again");
+                        : ExitException.error("the server closed the connection while sending the history; try again");
             });
         }
 

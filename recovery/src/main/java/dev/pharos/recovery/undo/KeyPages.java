@@ -14,7 +14,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * The pairs of a range at one revision of a cluster, in order. Each iteration reads them anew, in pages, and blocks.
+ * The pairs of a range at one revision of a cluster, in order. Each iteration reads them again, in pages, and blocks.
  */
 public record KeyPages(LiveCluster cluster, KeyRange range, long revision) implements Iterable<KeyValue> {
     private static final int PAGE_KEYS = 500;

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of a prefix, grouped as a person would see them. A change is one revision, or a series of similar
+ * The changes of a prefix, grouped as an operator would see them. A change is one revision, or a series of similar
  * revisions in quick succession, as a script that handles one key at a time produces. Keys with leases are left out,
  * because applications change them all the time and an undo never touches them.
  *
@@ -234,8 +234,8 @@ public final class RecentChanges {
                     .max(BY_AGE)
                     .filter(change -> history.isUnchangedSince(change.revisions.first() - 1, change.firstKey))
                     .ifPresent(change -> {
-                        notes.put(change, "seems undone");
-                        notes.put(undo, "seems to be an undo");
+                        notes.put(change, "probably undone");
+                        notes.put(undo, "probably an undo");
                     });
         }
     }
@@ -290,7 +290,7 @@ public final class RecentChanges {
         }
         long omitted = changeCount - MAX_LISTED;
         return table
-                + (omitted > 0 ? omitted + " older changes are not shown. A longer prefix shows fewer changes.\n" : "");
+                + (omitted > 0 ? omitted + " older changes are not shown. A longer prefix narrows the list.\n" : "");
     }
 
     public JsonObject json() {

@@ -26,8 +26,8 @@ public final class Revisions {
             if (!range.matches(NUMBER + "(\\.\\." + NUMBER + ")?")
                     || Long.parseLong(ends[0]) > Long.parseLong(ends[ends.length - 1])
                     || (!revisions.isEmpty() && Long.parseLong(ends[0]) <= revisions.last())) {
-                throw ExitException.badArguments("--revision takes a revision such as 17, a range such as 17..20, or a"
-                        + " list in ascending order such as 17,19..20; not \"" + text + "\"");
+                throw ExitException.badArguments("--revision must be a revision such as 17, a range such as 17..20,"
+                        + " or a list in ascending order such as 17,19..20; got \"" + text + "\"");
             }
             revisions.add(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]));
         }

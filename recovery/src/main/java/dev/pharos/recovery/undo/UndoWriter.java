@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Carries out the steps of an undo, in as few transactions as servers accept by default. A key is only written if it is
+ * Applies the steps of an undo, in as few transactions as servers accept by default. A key is only written if it is
  * still as the plan saw it. One thread.
  */
 public final class UndoWriter {
@@ -81,7 +81,7 @@ public final class UndoWriter {
         progress.showPercentage("writing", written, total);
     }
 
-    /** Halves the steps until those that can be written are apart from the others. */
+    /** Bisects a failed batch to separate the steps that can be written from the conflicting steps. */
     private void write(List<Step> steps) {
         if (steps.isEmpty()) {
             return;

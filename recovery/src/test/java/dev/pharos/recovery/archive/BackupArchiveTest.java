@@ -42,8 +42,8 @@ final class BackupArchiveTest {
             }
             archive.deleteOlderThan(Duration.ofDays(7), NOW);
             assertThat(archive.snapshots())
-                    .map(piece ->
-                            Long.toString(Duration.between(NOW, piece.time()).toDays()))
+                    .map(file ->
+                            Long.toString(Duration.between(NOW, file.time()).toDays()))
                     .containsExactly(kept.split(" "));
         }
     }

@@ -144,11 +144,11 @@ public final class EndpointCommands {
     private static void status(RunningCommand command) throws InterruptedException {
         command.format();
         StatusRequest request = StatusRequest.getDefaultInstance();
-        List<EndpointResponse<StatusResponse>> answers = new ArrayList<>();
+        List<EndpointResponse<StatusResponse>> responses = new ArrayList<>();
         boolean failed = false;
         for (String endpoint : endpoints(command)) {
             try (Client client = clientFor(command, endpoint)) {
-                answers.add(new EndpointResponse<>(
+                responses.add(new EndpointResponse<>(
                         endpoint, Futures.getResponse(client.rpc().maintenance().status(request, command.timeout()))));
             } catch (CallFailedException failure) {
                 failed = true;
@@ -157,7 +157,7 @@ public final class EndpointCommands {
                 command.printDiagnostic("Failed to get the status of endpoint " + endpoint + " (" + why + ")");
             }
         }
-        command.format().statuses(answers);
+        command.format().statuses(responses);
         if (failed) {
             throw ExitException.silent(ExitCode.ERROR.number());
         }
@@ -169,11 +169,11 @@ public final class EndpointCommands {
         HashKVRequest request = HashKVRequest.newBuilder()
                 .setRevision(command.arguments().integer("rev"))
                 .build();
-        List<EndpointResponse<HashKVResponse>> answers = new ArrayList<>();
+        List<EndpointResponse<HashKVResponse>> responses = new ArrayList<>();
         String failed = "";
         for (String endpoint : endpoints(command)) {
             try (Client client = clientFor(command, endpoint)) {
-                answers.add(new EndpointResponse<>(
+                responses.add(new EndpointResponse<>(
                         endpoint, Futures.getResponse(client.rpc().maintenance().hashKv(request, command.timeout()))));
             } catch (CallFailedException failure) {
                 failed = ErrorText.of(failure);
@@ -181,7 +181,7 @@ public final class EndpointCommands {
                 command.printDiagnostic("Failed to get the hash of endpoint " + endpoint + " (" + failed + ")");
             }
         }
-        command.format().hashes(answers);
+        command.format().hashes(responses);
         if (!failed.isEmpty()) {
             throw ExitException.error(failed);
         }

@@ -71,10 +71,10 @@ public final class GetCommand implements Command {
         Duration time = command.timeout();
         long start = System.nanoTime();
         try (ResponseStream<RangeStreamResponse> stream = command.rpc().kv().rangeStream(request)) {
-            Optional<RangeStreamResponse> piece = stream.next(time);
-            while (piece.isPresent()) {
-                whole.mergeFrom(piece.get().getRangeResponse());
-                piece = stream.next(time.minusNanos(System.nanoTime() - start));
+            Optional<RangeStreamResponse> chunk = stream.next(time);
+            while (chunk.isPresent()) {
+                whole.mergeFrom(chunk.get().getRangeResponse());
+                chunk = stream.next(time.minusNanos(System.nanoTime() - start));
             }
         } catch (CallFailedException failure) {
             throw ErrorText.toExit(ExitCode.ERROR, failure);

@@ -138,17 +138,17 @@ public final class SnapshotSaveCommand {
         ProgressLine progress = command.progress();
         String version = "";
         long written = 0;
-        Optional<SnapshotResponse> piece = stream.next(time);
-        while (piece.isPresent()) {
-            for (ByteBuffer bytes : piece.get().getBlob().asReadOnlyByteBufferList()) {
+        Optional<SnapshotResponse> chunk = stream.next(time);
+        while (chunk.isPresent()) {
+            for (ByteBuffer bytes : chunk.get().getBlob().asReadOnlyByteBufferList()) {
                 while (bytes.hasRemaining()) {
                     written += out.write(bytes);
                 }
             }
-            version = version.isEmpty() ? ByteText.of(piece.get().getVersionBytes()) : version;
-            long whole = written + piece.get().getRemainingBytes();
+            version = version.isEmpty() ? ByteText.of(chunk.get().getVersionBytes()) : version;
+            long whole = written + chunk.get().getRemainingBytes();
             progress.show(EtcdNumberFormat.size(written) + " of " + EtcdNumberFormat.size(whole));
-            piece = stream.next(time.minusNanos(System.nanoTime() - start));
+            chunk = stream.next(time.minusNanos(System.nanoTime() - start));
         }
         progress.clear();
         return new SavedSnapshot(written, version);

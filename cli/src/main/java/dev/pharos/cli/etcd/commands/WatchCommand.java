@@ -77,9 +77,9 @@ public final class WatchCommand {
         try (WatchQueue watchQueue = command.rpc().watchQueue()) {
             WatchCommand watch = new WatchCommand(command, watchQueue);
             watch.add(spec);
-            boolean goesOn = true;
-            while (goesOn) {
-                goesOn = watch.show(watchQueue.take());
+            boolean isActive = true;
+            while (isActive) {
+                isActive = watch.show(watchQueue.take());
             }
         }
         throw new ExitException(ExitCode.INTERRUPTED, "watch is canceled by the server");

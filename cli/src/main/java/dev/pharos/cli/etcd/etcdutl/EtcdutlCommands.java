@@ -220,7 +220,7 @@ public final class EtcdutlCommands {
         }
         EtcdutlFormat format = EtcdutlFormat.named(arguments.string(WRITE_OUT));
         Path file = ToolContext.path(arguments.positional().get(0));
-        // A program may read the other formats through a terminal, as with "docker exec -t".
+        // A script may read the other formats through a terminal, as with "docker exec -t".
         boolean isForPeople = format == EtcdutlFormat.SIMPLE || format == EtcdutlFormat.TABLE;
         ProgressLine progress = isForPeople ? context.progress() : ProgressLine.disabled();
         context.out().print(format.status(SnapshotStatusReader.read(file, progress)));

@@ -86,8 +86,8 @@ final class SnapshotRestoreCommand {
             context.log()
                     .warn(
                             "snapshot/restore",
-                            "revisions go back to those of the snapshot: fencing tokens repeat, and running"
-                                    + " watches miss changes; `pharos restore` prevents that",
+                            "revisions go back to the snapshot's revision: fencing tokens repeat,"
+                                    + " and running watches miss changes; use `pharos restore` to avoid this",
                             new ToolLog.Fields());
         }
     }

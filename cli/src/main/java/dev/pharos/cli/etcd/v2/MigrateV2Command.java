@@ -33,14 +33,14 @@ public final class MigrateV2Command implements Command {
                 "Copies the keys of the v2 API into v3 keys",
                 Flag.bool("dry-run", "print the changes instead of making them"),
                 Flag.strings("hidden", "", "hidden v2 keys or directories to copy as well, such as /_coreos.com"),
-                Flag.integer("max-txn-ops", "128", "the largest number of changes in one transaction"),
-                Flag.string("prefix", "", "where the v2 root goes: with /v2/, the key /a/b becomes /v2/a/b"),
-                Flag.bool("prune", "delete the v3 keys with the prefix that v2 doesn't have"),
+                Flag.integer("max-txn-ops", "128", "maximum number of changes in one transaction"),
+                Flag.string("prefix", "", "v3 prefix for the v2 root: with /v2/, the key /a/b becomes /v2/a/b"),
+                Flag.bool("prune", "delete v3 keys under the prefix that do not exist in v2"),
                 Flag.string("source-cacert", "", "verify the certificates of the source with this CA bundle"),
                 Flag.string("source-cert", "", "present this client certificate to the source"),
-                Flag.strings(SOURCE_ENDPOINTS, "", "URLs of the cluster with the v2 keys, if it is another one"),
+                Flag.strings(SOURCE_ENDPOINTS, "", "URLs of the v2 source cluster, if it is not the destination"),
                 Flag.string("source-key", "", "the private key of --source-cert"),
-                Flag.string("source-user", "", "username[:password] for the source (prompt without a password)"),
+                Flag.string("source-user", "", "username[:password] for the source; prompts if no password is given"),
                 Flag.bool("watch", "keep copying changes until Ctrl-C, and then compare everything once more"));
     }
 

@@ -60,7 +60,7 @@ final class MigrationTarget {
     /** v2 and v3 both report whole seconds, and leases end at whole seconds, so equal deadlines seem to differ. */
     private static final long TOLERANCE_MILLIS = 3_000;
 
-    /** The round of keys that were there before this run, and that v2 hasn't shown since. */
+    /** The round of keys that existed before this run, and that no v2 listing has included since. */
     private static final long FOREIGN = 0;
 
     /** What a v3 key holds, and the last round in which v2 had the key. */
@@ -224,12 +224,12 @@ final class MigrationTarget {
                         + "/, " + (listedKeys - written) + " unchanged, " + deleted + " deleted")
                 .flush();
         if (!prunes && !foreign.isEmpty()) {
-            command.printDiagnostic("kept " + foreign.size() + " v3 keys that v2 doesn't list, such as " + prefix
+            command.printDiagnostic("kept " + foreign.size() + " v3 keys that v2 does not list, such as " + prefix
                     + foreign.get(0) + "; --prune deletes them");
         }
         if (!hidden.isEmpty()) {
             command.printDiagnostic("kept " + hidden.size() + " v3 keys with hidden names, such as " + prefix
-                    + hidden.get(0) + "; to compare it with v2, add --hidden "
+                    + hidden.get(0) + "; to compare that key with v2, add --hidden "
                     + VisibleTree.containing(hidden.get(0)).root());
         }
     }

@@ -73,11 +73,11 @@ final class TreeMigration {
         String text = failure.text().replace("\n", "")
                 + failure.withHintForCa("--source-cacert").hintSuffix();
         return failure.errorCode() == V2CallException.UNAUTHORIZED
-                ? text + "\nHint: name a user that may read all v2 keys with --source-user"
+                ? text + "\nHint: specify a user that may read all v2 keys with --source-user"
                 : text;
     }
 
-    /** @throws V2CallException if the source can't be read at the start or at the cut-over, or refuses a request */
+    /** @throws V2CallException if the source can't be read at the start or at the cut-over, or rejects a request */
     void run() throws InterruptedException {
         try {
             target.load();
@@ -108,7 +108,7 @@ final class TreeMigration {
                 backoff.reset();
                 if (signals == null) {
                     signals = command.signals();
-                    note("following the changes; for the cut-over, stop the programs that write v2 keys, and then"
+                    note("following the changes; for the cut-over, stop the applications that write v2 keys, and then"
                             + " press Ctrl-C");
                 }
                 follow(watches, signals);
@@ -297,7 +297,8 @@ final class TreeMigration {
 
     /**
      * Watches trees, each in a thread of its own, and queues their changes. A server remembers only 1,000 changes, so
-     * the watches must go on while the migration lists or writes keys. The methods belong to the thread of the command.
+     * the watches must continue while the migration lists or writes keys. The methods belong to the thread of the
+     * command.
      */
     static final class MigrationWatches implements AutoCloseable {
         /** A watch waits while the queue is full, and then may find the history cleared. */

@@ -226,7 +226,7 @@ public final class V2Etcdctl {
     private static Location location(ParsedArguments arguments, String dataDir, String walDir) {
         String directory = arguments
                 .optionalString(dataDir)
-                .orElseThrow(() -> ExitException.error("backup needs a directory in --" + dataDir));
+                .orElseThrow(() -> ExitException.error("backup requires a directory in --" + dataDir));
         return new Location(
                 RawProcessArguments.path(directory),
                 arguments.optionalString(walDir).map(RawProcessArguments::path));

@@ -185,7 +185,7 @@ final class V2KeyCommands {
             if (node.isDirectory()) {
                 context.command().printDiagnostic("Ignored dir " + node.key() + " change");
             } else if ((node.key() + node.value()).indexOf('\0') >= 0) {
-                throw ExitException.error(node.key() + " has a zero byte, which no environment variable can hold");
+                throw ExitException.error(node.key() + " has a zero byte, which environment variables cannot hold");
             } else {
                 Map<String, String> variables = Map.of(
                         "ETCD_WATCH_ACTION", event.action(),

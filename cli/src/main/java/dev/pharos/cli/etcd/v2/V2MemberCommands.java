@@ -184,10 +184,10 @@ final class V2MemberCommands {
         for (String url : urls) {
             String problem;
             try {
-                Optional<V2JsonObject> answer = V2JsonObject.parse(
+                Optional<V2JsonObject> response = V2JsonObject.parse(
                         client.sendTo(url, new V2Request("GET", "/health")).body());
-                if (answer.isPresent()) {
-                    boolean isHealthy = answer.get().isTrue("health");
+                if (response.isPresent()) {
+                    boolean isHealthy = response.get().isTrue("health");
                     String state = isHealthy ? "healthy" : "unhealthy";
                     out.line("member " + id + " is " + state + ": got " + state + " result from " + url);
                     return isHealthy;

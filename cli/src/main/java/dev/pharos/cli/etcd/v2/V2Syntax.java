@@ -11,12 +11,12 @@ final class V2Syntax {
     static final String DEFAULT_ENDPOINTS = "http://127.0.0.1:2379,http://127.0.0.1:4001";
 
     static final List<Flag> GLOBAL_FLAGS = List.of(
-            Flag.string("ca-file", "", "trust the servers whose certificates the CAs in this file have signed"),
+            Flag.string("ca-file", "", "verify server certificates with the CA bundle in this file"),
             Flag.string("cert-file", "", "present the client certificate in this file"),
-            Flag.bool("debug", "show the endpoints, and each request as a command of curl"),
+            Flag.bool("debug", "show the endpoints, and each request as a curl command"),
             Flag.string("discovery-srv", "", "find the members in the SRV records of this domain")
                     .withShorthand('D'),
-            Flag.string("endpoint", "", "an older name of --endpoints"),
+            Flag.string("endpoint", "", "older name for --endpoints"),
             Flag.string("endpoints", DEFAULT_ENDPOINTS, "URLs of members, separated by commas"),
             Flag.HELP,
             Flag.bool("insecure-discovery", "also use SRV records of members without TLS"),
@@ -24,16 +24,16 @@ final class V2Syntax {
             Flag.bool("no-sync", "use the endpoints as they are, not the URLs that the members publish"),
             Flag.string("output", "simple", "the format of keys: simple, extended or json")
                     .withShorthand('o'),
-            Flag.string("peers", "", "an older name of --endpoints").withShorthand('C'),
-            Flag.duration("timeout", "2s", "how long to wait for one member"),
-            Flag.duration("total-timeout", "5s", "how long to wait for any member; watches have no limit"),
-            Flag.string("username", "", "name:password, or a name whose password is then asked for")
+            Flag.string("peers", "", "older name for --endpoints").withShorthand('C'),
+            Flag.duration("timeout", "2s", "timeout for each member"),
+            Flag.duration("total-timeout", "5s", "timeout for the whole request, except for watches"),
+            Flag.string("username", "", "name[:password]; prompts if no password is given")
                     .withShorthand('u'),
             Flag.bool("version", "print the version").withShorthand('v'));
 
-    private static final Flag TTL = Flag.integer("ttl", "0", "remove it after so many seconds");
+    private static final Flag TTL = Flag.integer("ttl", "0", "time to live in seconds");
     private static final Flag SORT = Flag.bool("sort", "sort the keys of each directory");
-    private static final Flag QUORUM = Flag.bool("quorum", "read what a majority has confirmed, never older data")
+    private static final Flag QUORUM = Flag.bool("quorum", "read through a quorum, so that the result is never stale")
             .withShorthand('q');
     private static final Flag RECURSIVE =
             Flag.bool("recursive", "include everything below the directory").withShorthand('r');
@@ -57,11 +57,11 @@ final class V2Syntax {
                     Flag.string("swap-with-value", "", "only if the key has this value"),
                     Flag.integer("swap-with-index", "0", "only if the key was last changed at this index")),
             new CommandSyntax("get", "KEY", "Prints the value of a key", SORT, QUORUM),
-            new CommandSyntax("update", "KEY [VALUE]", "Changes a key that exists", TTL),
+            new CommandSyntax("update", "KEY [VALUE]", "Updates an existing key", TTL),
             new CommandSyntax(
                     "mk",
                     "KEY [VALUE]",
-                    "Creates a key that doesn't exist yet",
+                    "Creates a key that does not exist yet",
                     TTL,
                     Flag.bool("in-order", "treat KEY as a directory, and add a key with an ascending name to it")),
             new CommandSyntax(
@@ -72,7 +72,7 @@ final class V2Syntax {
                     RECURSIVE,
                     Flag.string("with-value", "", "only if the key has this value"),
                     Flag.integer("with-index", "0", "only if the key was last changed at this index")),
-            new CommandSyntax("mkdir", "DIRECTORY", "Creates a directory that doesn't exist yet", TTL),
+            new CommandSyntax("mkdir", "DIRECTORY", "Creates a directory that does not exist yet", TTL),
             new CommandSyntax("setdir", "DIRECTORY", "Creates a directory, even in place of a key", TTL),
             new CommandSyntax("updatedir", "DIRECTORY", "Sets or removes the TTL of a directory", TTL),
             new CommandSyntax("rmdir", "DIRECTORY", "Removes an empty directory or a key"),
@@ -89,7 +89,7 @@ final class V2Syntax {
             new CommandSyntax(
                     "exec-watch",
                     "KEY -- COMMAND [ARGUMENT...]",
-                    "Starts a command for each change, which it finds in the variables ETCD_WATCH_*",
+                    "Runs a command for each change, and passes the change in ETCD_WATCH_* variables",
                     AFTER_INDEX,
                     RECURSIVE),
             new CommandSyntax(
@@ -97,38 +97,37 @@ final class V2Syntax {
                     "",
                     "Copies the data directory of a member",
                     Flag.string("data-dir", "", "the data directory of the member"),
-                    Flag.string("wal-dir", "", "the directory of its log, if that is elsewhere"),
+                    Flag.string("wal-dir", "", "the WAL directory of the member, if it is separate"),
                     Flag.string("backup-dir", "", "the directory for the copy"),
-                    Flag.string("backup-wal-dir", "", "another directory for the log of the copy"),
-                    Flag.bool("with-v3", "has no effect: the copy always has the v3 keys, too")),
+                    Flag.string("backup-wal-dir", "", "a separate WAL directory for the copy"),
+                    Flag.bool("with-v3", "has no effect: the copy always includes the v3 keys")),
             new CommandSyntax(
                     "import",
                     "",
                     "Writes the keys of a snapshot of etcd 0.4 to the cluster",
                     Flag.string("snap", "", "the file with the snapshot"),
                     Flag.strings("hidden", "", "hidden keys or directories to import as well"),
-                    Flag.integer("clients", "10", "how many keys to write at a time")
-                            .withShorthand('c')),
-            new CommandSyntax("cluster-health", "", "Asks every member whether it is healthy", FOREVER),
+                    Flag.integer("clients", "10", "number of concurrent writes").withShorthand('c')),
+            new CommandSyntax("cluster-health", "", "Checks the health of every member", FOREVER),
             new CommandSyntax("member list", "", "Lists the members"),
-            new CommandSyntax("member add", "NAME PEER_URL", "Adds a member, and prints the settings for its start"),
+            new CommandSyntax("member add", "NAME PEER_URL", "Adds a member, and prints its startup settings"),
             new CommandSyntax("member remove", "ID", "Removes a member"),
             new CommandSyntax("member update", "ID PEER_URLS", "Changes the peer URLs of a member"),
-            new CommandSyntax("auth enable", "", "Turns authentication on; needs the user root"),
-            new CommandSyntax("auth disable", "", "Turns authentication off"),
+            new CommandSyntax("auth enable", "", "Enables authentication; the user root must exist"),
+            new CommandSyntax("auth disable", "", "Disables authentication"),
             new CommandSyntax("user add", "NAME[:PASSWORD]", "Creates a user"),
             new CommandSyntax("user get", "NAME", "Prints the roles of a user"),
             new CommandSyntax("user list", "", "Lists the users"),
             new CommandSyntax("user remove", "NAME", "Removes a user"),
-            new CommandSyntax("user grant", "NAME", "Gives roles to a user", ROLES),
-            new CommandSyntax("user revoke", "NAME", "Takes roles from a user", ROLES),
+            new CommandSyntax("user grant", "NAME", "Grants roles to a user", ROLES),
+            new CommandSyntax("user revoke", "NAME", "Revokes roles from a user", ROLES),
             new CommandSyntax("user passwd", "NAME", "Asks for a new password and sets it"),
             new CommandSyntax("role add", "NAME", "Creates a role"),
             new CommandSyntax("role get", "NAME", "Prints the permissions of a role"),
             new CommandSyntax("role list", "", "Lists the roles"),
             new CommandSyntax("role remove", "NAME", "Removes a role"),
-            new CommandSyntax("role grant", "NAME", "Gives a permission to a role", PERMISSION),
-            new CommandSyntax("role revoke", "NAME", "Takes a permission from a role", PERMISSION));
+            new CommandSyntax("role grant", "NAME", "Grants a permission to a role", PERMISSION),
+            new CommandSyntax("role revoke", "NAME", "Revokes a permission from a role", PERMISSION));
 
     private V2Syntax() {}
 

@@ -231,7 +231,7 @@ final class JsonFormat extends ResponseFormat {
                 case ENUM -> json.number(((EnumValueDescriptor) value).getNumber());
                 case MESSAGE -> write((Message) value);
                 case FLOAT, DOUBLE ->
-                    throw new IllegalStateException("no message has fractions: " + field.getFullName());
+                    throw new IllegalStateException("unexpected floating-point field: " + field.getFullName());
             }
         }
 

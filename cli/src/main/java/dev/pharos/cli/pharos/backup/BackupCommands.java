@@ -10,7 +10,7 @@ import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.recovery.archive.BackupArchive;
-import dev.pharos.recovery.archive.BackupArchive.DamagedPieceException;
+import dev.pharos.recovery.archive.BackupArchive.DamagedFileException;
 import dev.pharos.recovery.archive.BackupFile;
 import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.recovery.backup.BackupReader;
@@ -34,38 +34,38 @@ import java.util.Optional;
 /** The commands of {@code pharos backup}. */
 public final class BackupCommands {
     public static final Flag KEY_FILE = Flag.string(
-            "encryption-key-file", "", "file with the key of an encrypted backup, from: openssl rand -base64 32");
-    public static final Flag TO_MOMENT = Flag.string("to", "", Moment.FORMS + "; by default the latest");
+            "encryption-key-file", "", "file with the encryption key; generate one with: openssl rand -base64 32");
+    public static final Flag TO_MOMENT = Flag.string("to", "", "point to restore (default: latest): " + Moment.FORMS);
 
     /** As long as the sessions of etcd's Go client, the longest default that we know of. */
     public static final Flag LEASE_WAIT = Flag.duration(
             "lease-wait",
             "60s",
-            "how long the members wait at their first start: the longest TTL of your locks; 0s if the former"
-                    + " cluster has been down for longer than that");
+            "how long the new members wait before they serve clients; use the longest TTL of your locks,"
+                    + " or 0s if the old cluster has been down for longer than that TTL");
 
     static final Flag FROM = Flag.string(
-            "from", "", "the directory or s3://BUCKET/FOLDER of pharos backup, or a file of etcdctl snapshot save");
+            "from", "", "backup to read: a directory, s3://BUCKET/PREFIX, or a file from etcdctl snapshot save");
 
     private BackupCommands() {}
 
     public static List<Command> all() {
         CommandSyntax backup = new CommandSyntax(
                 "",
-                "--to DIR|s3://BUCKET/FOLDER",
+                "--to DIR|s3://BUCKET/PREFIX",
                 """
-                Keeps a backup current until it is stopped: snapshots, and every few seconds the changes
-                It needs the role root. For S3, set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and AWS_REGION or
-                AWS_ENDPOINT_URL. "pharos backup list" shows what a backup has, and "pharos backup verify" tries a
-                restore. See docs/operate/backup.md.""",
-                Flag.string("to", "", "where the backup is kept; one place for each cluster"),
+                Backs up a cluster until it is stopped: periodic snapshots, and all changes every few seconds
+                Requires the role root. For S3, set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and AWS_REGION or
+                AWS_ENDPOINT_URL. "pharos backup list" shows what a backup covers, and "pharos backup verify" tests
+                a restore. See docs/operate/backup.md.""",
+                Flag.string("to", "", "destination of the backup; use a separate destination for each cluster"),
                 KEY_FILE,
-                Flag.string("snapshot-interval", "6h", "the time between snapshots"),
+                Flag.string("snapshot-interval", "6h", "time between snapshots"),
                 Flag.string("retention", "7d", "how far back a restore can go; older files are deleted"),
-                Flag.bool("snapshot-now", "begin with a snapshot, for example because files of the backup are damaged"),
-                Flag.bool("once", "bring the backup up to date, and end"));
+                Flag.bool("snapshot-now", "take a snapshot immediately, for example if backup files are damaged"),
+                Flag.bool("once", "bring the backup up to date, then exit"));
         CommandSyntax list = new CommandSyntax(
-                "list", "--from BACKUP", "Shows which times and revisions a backup has", FROM, KEY_FILE);
+                "list", "--from BACKUP", "Shows which times and revisions a backup covers", FROM, KEY_FILE);
         return List.of(
                 Command.of(backup, BackupCommands::backUp),
                 Command.of(list, BackupCommands::list),
@@ -75,22 +75,21 @@ public final class BackupCommands {
     static String required(RunningCommand command, String flag) {
         return command.arguments()
                 .optionalString(flag)
-                .orElseThrow(() ->
-                        ExitException.badArguments("--" + flag + " is missing; run the command with --help for usage"));
+                .orElseThrow(() -> ExitException.badArguments("--" + flag + " is required; run with --help for usage"));
     }
 
-    /** Returns the backup at a place that the user has named, with the key and the credentials of this command. */
-    public static BackupReader.Source source(RunningCommand command, String place) {
+    /** Returns the backup at a location that the user has named, with the key and the credentials of this command. */
+    public static BackupReader.Source source(RunningCommand command, String location) {
         return new BackupReader.Source(
-                place,
+                location,
                 command.arguments().optionalString(KEY_FILE.name()).map(RawProcessArguments::path),
                 command.processContext().environment());
     }
 
     /** Reads the state of a moment from a backup, and shows the progress and warnings. */
-    public static StoreImage read(RunningCommand command, String place, Moment moment, WorkDirectory work)
+    public static StoreImage read(RunningCommand command, String location, Moment moment, WorkDirectory work)
             throws IOException, InterruptedException {
-        return BackupReader.read(source(command, place), moment, work, command.progress(), command::printDiagnostic);
+        return BackupReader.read(source(command, location), moment, work, command.progress(), command::printDiagnostic);
     }
 
     /** Returns the value of {@code --to}. */
@@ -120,32 +119,31 @@ public final class BackupCommands {
             // The message below covers it.
         }
         throw ExitException.badArguments(
-                "--" + flag + " takes at least 1s, such as 90m, 12h or 7d; not \"" + text + "\"");
+                "--" + flag + " must be a duration of at least 1s, such as 90m, 12h or 7d; got \"" + text + "\"");
     }
 
     private static void backUp(RunningCommand command) throws IOException, InterruptedException {
         if (!command.positional().isEmpty()) {
-            throw ExitException.badArguments(
-                    "unknown command " + command.positional().get(0)
-                            + "; there are list and verify, and without one --to names the place");
+            throw ExitException.badArguments("unknown command "
+                    + command.positional().get(0) + "; use list or verify, or start a backup with --to DESTINATION");
         }
         Schedule schedule = new Schedule(
                 age(command, "snapshot-interval"),
                 command.arguments().isTrue("snapshot-now"),
                 age(command, "retention"));
-        String place = required(command, "to");
+        String location = required(command, "to");
         try (ServicesContext cluster = ServicesContext.connect(command);
                 WorkDirectory work =
                         WorkDirectory.create(command.processContext().environment());
-                BackupArchive archive = source(command, place).openArchive(work);
-                ContinuousBackup backup =
-                        new ContinuousBackup(cluster.access(), archive, work, schedule, text -> log(cluster, text))) {
+                BackupArchive archive = source(command, location).openArchive(work);
+                ContinuousBackup backup = new ContinuousBackup(
+                        cluster.liveCluster(), archive, work, schedule, text -> log(cluster, text))) {
             if (command.arguments().isTrue("once")) {
                 backup.runOnce();
             } else {
                 backup.runUntil(command::signals);
             }
-            log(cluster, "the backup in " + archive + " goes up to revision " + backup.revision());
+            log(cluster, "the backup in " + archive + " ends at revision " + backup.revision());
         }
     }
 
@@ -156,16 +154,16 @@ public final class BackupCommands {
     }
 
     private static void list(RunningCommand command) throws IOException {
-        String place = required(command, "from");
+        String location = required(command, "from");
         ServicesContext.positional(command, 0, 0);
         AlignedColumns table = AlignedColumns.withHead("FROM", "TO", "FIRST REVISION", "LAST REVISION", "SNAPSHOTS");
         JsonArray rows = new JsonArray();
         try (WorkDirectory work = WorkDirectory.create(command.processContext().environment());
-                BackupArchive archive = source(command, place).openArchive(work)) {
+                BackupArchive archive = source(command, location).openArchive(work)) {
             List<Span> spans = spans(archive);
             try {
                 Optional<BackupFile> unused = archive.latest();
-            } catch (DamagedPieceException damage) {
+            } catch (DamagedFileException damage) {
                 command.printDiagnostic("warning: the file " + damage.getMessage());
             }
             for (Span span : spans) {
@@ -189,7 +187,7 @@ public final class BackupCommands {
     /** Moments that can be restored, without a gap. */
     private record Span(BackupFile first, BackupFile last, int snapshots) {}
 
-    /** Goes by the names of the files. */
+    /** Derives the spans from the file names alone. */
     private static List<Span> spans(BackupArchive archive) throws IOException {
         List<Span> spans = new ArrayList<>();
         List<BackupFile> changes = List.of();

@@ -33,22 +33,24 @@ public final class RestoreCommand implements Command {
     public CommandSyntax syntax() {
         return new CommandSyntax(
                 "",
-                "--from BACKUP [--to MOMENT]",
+                "--from BACKUP [--to POINT]",
                 """
                 Builds the data directory of a member, or of each member of a cluster, from a backup
-                It needs no cluster, and overwrites nothing. Stop the former members before you start the new ones.
+                Needs no running cluster and overwrites nothing. Stop the old members before you start the new ones.
                 For example: pharos restore --from /backups --to 10m --data-dir /var/lib/pharos
-                For a cluster of "pharos cluster", use "pharos cluster restore". See docs/operate/recovery.md.""",
+                For a local "pharos cluster", use "pharos cluster restore". See docs/operate/recovery.md.""",
                 BackupCommands.FROM,
                 BackupCommands.TO_MOMENT,
                 BackupCommands.KEY_FILE,
                 BackupCommands.LEASE_WAIT,
-                Flag.string("data-dir", "restored", "the new directory; for several members it gets one for each"),
-                Flag.string("wal-dir", "", "a separate, empty directory for the log of a single member"),
-                Flag.string("name", "default", "the name of a single member"),
-                Flag.string("initial-advertise-peer-urls", "http://localhost:2380", "the peer URLs of a single member"),
+                Flag.string("data-dir", "restored", "new data directory; for several members, the parent directory"),
+                Flag.string("wal-dir", "", "separate, empty WAL directory, if you restore a single member"),
+                Flag.string("name", "default", "member name, if you restore a single member"),
+                Flag.string("initial-advertise-peer-urls", "http://localhost:2380", "peer URLs of a single member"),
                 Flag.string(
-                        "initial-cluster", "", "all members, as NAME=PEER-URL,..., in place of the last two flags"));
+                        "initial-cluster",
+                        "",
+                        "all members as NAME=PEER-URL,...; replaces --name and --initial-advertise-peer-urls"));
     }
 
     @Override
@@ -60,7 +62,8 @@ public final class RestoreCommand implements Command {
         Map<String, Path> dirs = dataDirs(arguments, members);
         Optional<Path> walDir = arguments.optionalString("wal-dir").map(RawProcessArguments::path);
         if (walDir.isPresent() && dirs.size() > 1) {
-            throw ExitException.badArguments("--wal-dir is for a single member; move each member/wal afterwards");
+            throw ExitException.badArguments(
+                    "--wal-dir requires a single member; omit it, and move each member/wal directory afterwards");
         }
         dirs.values().forEach(dir -> requireUnused(DataDir.at(dir, walDir)));
         Moment moment = BackupCommands.moment(command);
@@ -84,7 +87,7 @@ public final class RestoreCommand implements Command {
                 ByteText.toUnicode(arguments.optionalString("initial-cluster").orElse(single));
         if (!Stream.of(members.split(",", -1)).allMatch(member -> member.matches("[^=]+=\\w+://.+"))) {
             throw ExitException.badArguments(
-                    "each member needs a name and a peer URL, as in m1=https://10.0.0.1:2380; not " + members);
+                    "each member needs a name and a peer URL, as in m1=https://10.0.0.1:2380; got " + members);
         }
         return members;
     }
@@ -96,9 +99,8 @@ public final class RestoreCommand implements Command {
                 .keySet();
         if (names.size() > 1 && arguments.isSet("name")) {
             throw ExitException.badArguments(
-                    "leave out --name: all members must come from one run, so that they get the"
-                            + " same revision and leases. Run it once, and copy each member's directory to"
-                            + " its machine");
+                    "omit --name: all members must be restored in one run, so that they get the same revision and"
+                            + " leases. Run the command once, and copy each member's directory to its machine");
         }
         Map<String, Path> dirs = new TreeMap<>();
         names.forEach(name -> dirs.put(name, names.size() == 1 ? root : root.resolve(name)));
@@ -110,17 +112,17 @@ public final class RestoreCommand implements Command {
             String[] content = used.toFile().list((parent, name) -> !name.equals("lost+found"));
             if (content != null && content.length > 0) {
                 throw new IllegalStateException(
-                        used + " has the data of a member; move it away, or choose another directory");
+                        used + " already contains member data; move the data away, or choose another directory");
             }
         }
     }
 
     private static String text(StoreImage image, NewCluster cluster, Map<String, Path> dirs, String members) {
-        StringBuilder text =
-                new StringBuilder("Restored " + cluster.keys() + " keys, as they were at " + image + ".\n");
-        text.append(cluster.consequences()).append("Stop all members of the former cluster. Then ");
-        text.append(dirs.size() == 1 ? "start this one" : "copy each directory to its machine, and start all");
-        text.append(", with your flags for addresses and TLS, and with --wal-dir if you gave one:\n");
+        StringBuilder text = new StringBuilder("Restored " + cluster.keys() + " keys as of " + image + ".\n");
+        text.append(cluster.consequences()).append("Stop all members of the old cluster. Then ");
+        text.append(
+                dirs.size() == 1 ? "start this member" : "copy each directory to its machine and start the members");
+        text.append(", adding your address and TLS flags, and --wal-dir if you specified it:\n");
         dirs.forEach((name, dir) -> text.append("  pharos --name " + name + " --data-dir " + dir
                 + " --initial-advertise-peer-urls " + NewCluster.peerUrls(members, name) + "\n"));
         return text + (dirs.size() == 1 ? NewCluster.howToGrow(members) : "");

@@ -56,19 +56,19 @@ public final class UndoCommand {
 
     private static final CommandSyntax SYNTAX = new CommandSyntax(
             "",
-            "--prefix PREFIX [--revision REVISION | --to MOMENT]",
+            "--prefix PREFIX [--revision REVISION | --to POINT]",
             """
-            Reverts a change of keys, such as an accidental deletion
-            With only --prefix, it lists the recent changes and the likely mistake. With --revision, it shows what it
-            would do to revert that change, and asks. The exit status is 1 if a key cannot be restored.
+            Reverts a change to keys, such as an accidental deletion
+            With only --prefix, lists the recent changes, the likely mistake first. With --revision or --to, shows the
+            plan and asks for confirmation. The exit status is 1 if a key cannot be restored.
             For example: pharos undo --prefix config/
             See docs/operate/recovery.md.""",
-            Flag.string("prefix", "", "the keys to consider"),
-            Flag.string("revision", "", "revert this revision, or a range such as 17..20; other keys stay"),
-            Flag.string("to", "", "reset the whole prefix to a moment: " + Moment.FORMS),
-            Flag.string("since", "24h", "list the changes since this moment"),
-            Flag.bool("overwrite", "also discard later changes of the affected keys"),
-            Flag.string("from", "", "take the old values from this backup, if the cluster's history is compacted"),
+            Flag.string("prefix", "", "key prefix to examine; '' selects all keys"),
+            Flag.string("revision", "", "revert this revision, or a range such as 17..20; other keys are not changed"),
+            Flag.string("to", "", "reset the whole prefix to an earlier point: " + Moment.FORMS),
+            Flag.string("since", "24h", "list the changes since this revision, age or time"),
+            Flag.bool("overwrite", "also discard later changes to the affected keys"),
+            Flag.string("from", "", "read the old values from this backup, if the cluster's history is compacted"),
             BackupCommands.KEY_FILE,
             Confirmation.DRY_RUN,
             Confirmation.YES);
@@ -86,8 +86,8 @@ public final class UndoCommand {
         this.cluster = cluster;
         KeyRange range =
                 KeyRange.prefix(Bytes.copyOf(ByteText.bytes(command.arguments().string("prefix"))));
-        this.now = KeyPages.present(cluster.access(), range);
-        this.history = new KeyHistory(cluster.access(), new ConsolePages(cluster)::get, range, now.revision());
+        this.now = KeyPages.present(cluster.liveCluster(), range);
+        this.history = new KeyHistory(cluster.liveCluster(), new ConsolePages(cluster)::get, range, now.revision());
     }
 
     public static Command create() {
@@ -97,13 +97,13 @@ public final class UndoCommand {
     private static void run(RunningCommand command) throws IOException, InterruptedException {
         ServicesContext.positional(command, 0, 0);
         if (!command.arguments().isSet("prefix")) {
-            throw ExitException.badArguments("--prefix is missing; --prefix '' stands for all keys");
+            throw ExitException.badArguments("--prefix is required; use --prefix '' for all keys");
         }
         if (Stream.of("revision", "to", "since")
                         .filter(command.arguments()::isSet)
                         .count()
                 > 1) {
-            throw ExitException.badArguments("give only one of --revision, --to and --since");
+            throw ExitException.badArguments("specify only one of --revision, --to and --since");
         }
         try (ServicesContext cluster = ServicesContext.connect(command)) {
             new UndoCommand(command, cluster).run();
@@ -113,8 +113,8 @@ public final class UndoCommand {
     }
 
     private static ExitException compacted() {
-        return ExitException.error("the cluster has compacted that part of its history; add --from BACKUP to take the"
-                + " old values from a backup");
+        return ExitException.error("the cluster has compacted that part of its history;"
+                + " add --from BACKUP to read the old values from a backup");
     }
 
     private void run() throws IOException, InterruptedException {
@@ -131,7 +131,7 @@ public final class UndoCommand {
     private void list() throws InterruptedException {
         if (command.arguments().isSet("from")) {
             throw ExitException.badArguments(
-                    "only the cluster's own history can be listed; --from needs --revision or --to");
+                    "--from requires --revision or --to; the changes in a backup cannot be listed");
         }
         String since = command.arguments().string("since");
         Moment start = Moment.parse("since", since, Clock.system(ZoneId.systemDefault()));
@@ -139,28 +139,28 @@ public final class UndoCommand {
         recent.compactedAt()
                 .ifPresent(revision -> cluster.warn(
                         "The history up to revision " + revision + " is compacted, so earlier changes are not listed."
-                                + " To get older values, use --to with --from BACKUP."));
+                                + " To restore older values, use --to with --from BACKUP."));
         if (recent.revisionCount() == 0) {
-            throw ExitException.error("the available history has no change of this prefix since " + start
-                    + ", apart from keys with leases. Check the prefix, or look further back with --since");
+            throw ExitException.error("the available history has no changes under this prefix since " + start
+                    + ", except to keys with leases. Check the prefix, or look further back with --since");
         }
         String advice = "The likely mistake is listed first. To revert it, run: " + revertCommand(recent);
         cluster.print(() -> recent.text() + advice + "\n", recent::json);
         if (isTrue(Confirmation.YES.name())) {
-            throw failure("nothing was changed, because --yes needs --revision or --to. " + advice);
+            throw failure("nothing was changed, because --yes requires --revision or --to. " + advice);
         }
     }
 
     private void revert(Revisions revisions) throws IOException, InterruptedException {
         if (revisions.first() == 1) {
-            throw ExitException.badArguments("the first change of a cluster has revision 2");
+            throw ExitException.badArguments("revision 1 cannot be reverted; the first change has revision 2");
         }
         requirePast(revisions.last());
         State before = readForRevert(revisions.first() - 1);
         Optional<UndoPlan.Change> recorded = history.changeOf(revisions);
         UndoPlan.Change change = recorded.isPresent() ? recorded.get() : changeInBackup(before, revisions);
         UndoPlan plan = new UndoPlan(before.pairs(), now, isTrue("overwrite") ? change.ignoringLaterWrites() : change);
-        carryOut(plan, preview(plan, before), "--revision " + revisions);
+        apply(plan, preview(plan, before), "--revision " + revisions);
     }
 
     private State readForRevert(long revision) throws IOException, InterruptedException {
@@ -183,8 +183,7 @@ public final class UndoCommand {
         if (changed.isEmpty()) {
             throw ExitException.error("revision " + revisions + " changed no key with this prefix");
         }
-        cluster.warn(
-                "The history is compacted, so a key that was created and deleted again since then looks untouched.");
+        cluster.warn("The history is compacted, so keys that were later created and deleted again appear unchanged.");
         return new UndoPlan.Change(changed::contains, UndoPlan.differences(after.pairs(), now)::contains, Set.of());
     }
 
@@ -195,7 +194,7 @@ public final class UndoCommand {
         if (since.revisionCount() == 0
                 && !before.pairs().iterator().hasNext()
                 && !now.iterator().hasNext()) {
-            throw ExitException.error("no key has this prefix, neither now nor at revision " + before.revision());
+            throw ExitException.error("no key has this prefix, either now or at revision " + before.revision());
         }
         UndoPlan plan = new UndoPlan(before.pairs(), now, UndoPlan.Change.everything(since.deletedKeys()));
         Preview preview = preview(plan, before);
@@ -206,7 +205,7 @@ public final class UndoCommand {
         if (isAmbiguous && preview.writes() + preview.count(Action.STAYS_DELETED) > 0) {
             warnOfOtherWork(moment, before.revision(), since);
         }
-        carryOut(plan, preview, "--to " + before.revision());
+        apply(plan, preview, "--to " + before.revision());
     }
 
     /** An age moves with the clock. When a command is repeated, the only change since then may be its own first run. */
@@ -217,15 +216,15 @@ public final class UndoCommand {
                         .isPresent();
     }
 
-    /** A time is only an estimate of the mistake, so without a person who reads the plan it is not enough. */
+    /** A time is only an estimate of the mistake, so it is accepted only if an operator reviews the plan. */
     private void warnOfOtherWork(Moment moment, long revision, RecentChanges since) {
         String alternative =
                 since.revisionCount() == 0 ? "" : " To revert only the likely mistake, run: " + revertCommand(since);
-        cluster.warn("This discards every change since revision " + revision + ", not only a mistake."
+        cluster.warn("This discards every change since revision " + revision + ", including correct changes."
                 + (since.revisionCount() == 0 ? "" : "\n" + since.text().stripTrailing()));
         if (isUnattended() && moment instanceof Moment.Time) {
             throw failure("nothing was changed, because it is not clear which change is the mistake. To discard all"
-                    + " changes since that moment, add --overwrite." + alternative);
+                    + " changes since that time, add --overwrite." + alternative);
         }
         if (!alternative.isEmpty()) {
             cluster.warn(alternative.strip());
@@ -235,31 +234,31 @@ public final class UndoCommand {
     private void requirePast(long revision) {
         if (revision > now.revision()) {
             throw ExitException.error(
-                    "revision " + revision + " is in the future: the cluster is at " + now.revision());
+                    "revision " + revision + " is in the future: the cluster is at revision " + now.revision());
         }
     }
 
     /**
-     * Reads a state from the cluster or the backup. A number after {@code --revision} is one of this cluster, so the
-     * backup only replaces its compacted history. A moment after {@code --to} is one of the backup, if there is one.
+     * Reads a state from the cluster or the backup. {@code --revision} refers to this cluster, so the backup only
+     * replaces its compacted history. {@code --to} refers to the backup, if a backup is given.
      */
     private State read(Moment moment) throws IOException, InterruptedException {
         Optional<String> backup = command.arguments().optionalString("from");
         if (backup.isEmpty() || command.arguments().isSet("revision")) {
             long revision = history.revisionAt(moment);
             requirePast(revision);
-            KeyPages pairs = new KeyPages(cluster.access(), now.range(), revision);
+            KeyPages pairs = new KeyPages(cluster.liveCluster(), now.range(), revision);
             if (pairs.isAvailable()) {
                 return new State(pairs, revision);
             }
         }
         try (WorkDirectory work = WorkDirectory.create(command.processContext().environment())) {
-            String place = backup.orElseThrow(UndoCommand::compacted);
-            BackupCommands.source(command, place)
+            String location = backup.orElseThrow(UndoCommand::compacted);
+            BackupCommands.source(command, location)
                     .clusterId(work)
                     .filter(id -> id != now.header().getClusterId())
                     .ifPresent(id -> warnOfOtherCluster());
-            StoreImage image = BackupCommands.read(command, place, moment, work);
+            StoreImage image = BackupCommands.read(command, location, moment, work);
             return new State(
                     image.pairs(now.range()).stream()
                             .map(EncodedKeyValue::toMessage)
@@ -269,14 +268,14 @@ public final class UndoCommand {
     }
 
     private void warnOfOtherCluster() {
-        String problem = "the backup is from another cluster, or from this one before a restore";
+        String problem = "the backup is from another cluster, or from this cluster before a restore";
         if (isUnattended()) {
-            throw failure("nothing was changed: " + problem + ". To use it anyway, add --overwrite");
+            throw failure("nothing was changed: " + problem + ". To use the backup anyway, add --overwrite");
         }
         cluster.warn("Warning: " + problem + ".");
     }
 
-    /** Returns whether nobody reads the plan, and the user has not accepted the loss of other changes either. */
+    /** Returns whether the plan is applied without review, and the user has not accepted losing other changes. */
     private boolean isUnattended() {
         return isTrue(Confirmation.YES.name()) && !isTrue(Confirmation.DRY_RUN.name()) && !isTrue("overwrite");
     }
@@ -293,24 +292,25 @@ public final class UndoCommand {
     }
 
     /** @param selection the flags that select the same change at any later time */
-    private void carryOut(UndoPlan plan, Preview preview, String selection) {
-        UndoWriter writer = new UndoWriter(cluster.access(), command.progress(), preview.writes());
+    private void apply(UndoPlan plan, Preview preview, String selection) {
+        UndoWriter writer = new UndoWriter(cluster.liveCluster(), command.progress(), preview.writes());
         boolean isDryRun = isTrue(Confirmation.DRY_RUN.name());
         String continuation = commandWith(selection
                 + (isTrue("overwrite") ? " --overwrite" : "")
                 + flags("from", BackupCommands.KEY_FILE.name()));
         try {
             if (preview.writes() > 0 && !isDryRun) {
-                Confirmation.require(command, "Change " + keys(preview.writes()) + "?");
+                Confirmation.require(command, "This changes " + keys(preview.writes()) + " as shown above. Continue?");
                 if (preview.writes() > UndoWriter.MAX_OPERATIONS) {
-                    cluster.warn("This takes several transactions. If it is interrupted, run: " + continuation);
+                    cluster.warn("The undo takes several transactions. To resume after an interruption, run: "
+                            + continuation);
                 }
                 writer.write(plan);
             }
         } catch (CallFailedException stopped) {
             printResult(
                     preview, writer, "Changed at least " + writer.written() + " of " + keys(preview.writes()) + ".");
-            throw failure("the undo is incomplete: " + stopped.getMessage() + ". To continue it, run: " + continuation);
+            throw failure("the undo is incomplete: " + stopped.getMessage() + ". To resume, run: " + continuation);
         }
         printResult(
                 preview,
@@ -331,12 +331,12 @@ public final class UndoCommand {
         JsonObject json = preview.json();
         json.addProperty("written", writer.written());
         json.add("changedMeanwhile", new Gson().toJsonTree(writer.skipped()));
-        String takeBack = commandWith("--revision " + writer.revisions());
+        String undoCommand = commandWith("--revision " + writer.revisions());
         if (writer.written() > 0) {
-            json.addProperty("undoCommand", takeBack);
+            json.addProperty("undoCommand", undoCommand);
         }
         cluster.print(
-                () -> summary + (writer.written() > 0 ? " To revert this undo, run: " + takeBack : "") + "\n",
+                () -> summary + (writer.written() > 0 ? " To revert this undo, run: " + undoCommand : "") + "\n",
                 () -> json);
     }
 
@@ -355,7 +355,7 @@ public final class UndoCommand {
                 + flags(connection);
     }
 
-    /** Repeats those of some flags that were given, without the password of {@code --user}. */
+    /** Formats the named flags that are set, without the password of {@code --user}. */
     private String flags(String... names) {
         StringBuilder flags = new StringBuilder();
         for (String name : names) {
@@ -422,11 +422,12 @@ public final class UndoCommand {
         List<String> failures() {
             List<String> failures = new ArrayList<>();
             if (count(Action.CONFLICT) > 0) {
-                failures.add(keys(count(Action.CONFLICT)) + " changed again later, which --overwrite would discard");
+                failures.add(keys(count(Action.CONFLICT))
+                        + " changed again later (add --overwrite to discard later changes)");
             }
             if (count(Action.LEASED) > 0) {
                 failures.add(keys(count(Action.LEASED))
-                        + " with a lease can only be written by the application that holds it");
+                        + " with a lease can be written only by the application that holds the lease");
             }
             return failures;
         }

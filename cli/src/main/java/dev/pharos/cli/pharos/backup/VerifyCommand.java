@@ -38,11 +38,11 @@ final class VerifyCommand implements Command {
                 "--from BACKUP",
                 """
                 Restores a backup into a temporary directory, and compares a hash of its keys with the cluster's
-                The cluster must still have that revision. The exit status is 0 only if they are equal.""",
+                The cluster must not have compacted that revision. The exit status is 0 only if the hashes match.""",
                 BackupCommands.FROM,
                 BackupCommands.TO_MOMENT,
                 BackupCommands.KEY_FILE,
-                Flag.bool("offline", "only restore it, which checks all checksums; for when there is no cluster"));
+                Flag.bool("offline", "only restore the backup and verify its checksums; needs no cluster"));
     }
 
     @Override
@@ -67,8 +67,8 @@ final class VerifyCommand implements Command {
             cluster.print(
                     () -> "The backup restores " + image + ": " + restored + ".\n"
                             + (isCompared
-                                    ? "The cluster had the same at that revision.\n"
-                                    : "It was not compared with a cluster.\n"),
+                                    ? "This matches the cluster at that revision.\n"
+                                    : "The backup was not compared with a cluster.\n"),
                     () -> json);
         }
     }
@@ -96,23 +96,23 @@ final class VerifyCommand implements Command {
     private static void compare(KeysHash restored, StoreImage image, ServicesContext cluster, ProgressLine progress) {
         KeysHash actual = new KeysHash();
         try {
-            for (KeyValue pair : new KeyPages(cluster.access(), KeyRange.all(), image.revision())) {
+            for (KeyValue pair : new KeyPages(cluster.liveCluster(), KeyRange.all(), image.revision())) {
                 actual.add(pair);
                 progress.showPercentage("comparing", actual.count, restored.count);
             }
         } catch (CallFailedException failure) {
             throw new IllegalStateException(
-                    "the backup restores " + image + ", but the cluster can't be compared with it: "
+                    "the backup restores " + image + ", but cannot be compared with the cluster: "
                             + (failure.is(EtcdError.COMPACTED)
-                                    ? "it has compacted that revision"
+                                    ? "the cluster has compacted that revision"
                                     : failure.getMessage())
-                            + "; to do without, add --offline",
+                            + "; to skip the comparison, add --offline",
                     failure);
         }
         if (!actual.text().equals(restored.text())) {
-            throw new IllegalStateException("the backup differs from the cluster at " + image + ": it has " + restored
-                    + ", and the cluster " + actual + ". If it is the backup of this cluster, run pharos doctor,"
-                    + " and start a new backup in another place");
+            throw new IllegalStateException("the backup differs from the cluster at " + image + ": the backup has "
+                    + restored + ", and the cluster has " + actual + ". If the backup belongs to this cluster,"
+                    + " run pharos doctor, and start a new backup in another destination");
         }
     }
 
@@ -135,7 +135,7 @@ final class VerifyCommand implements Command {
 
         @Override
         public String toString() {
-            return count + " keys with the hash " + text();
+            return count + " keys with hash " + text();
         }
     }
 }

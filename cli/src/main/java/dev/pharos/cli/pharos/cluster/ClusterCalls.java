@@ -47,17 +47,17 @@ import java.util.stream.Stream;
 final class ClusterCalls implements AutoCloseable {
     static final long POLL_MILLIS = 100;
 
-    private final ClusterDirectory folder;
+    private final ClusterDirectory directory;
     private final Duration wait;
     private final Duration timeout;
     private final Map<List<String>, Client> clients = new HashMap<>();
 
     /**
-     * @param wait how long to repeat a call that may succeed later
+     * @param wait how long to retry a call that may succeed later
      * @param timeout of one attempt
      */
-    ClusterCalls(ClusterDirectory folder, Duration wait, Duration timeout) {
-        this.folder = folder;
+    ClusterCalls(ClusterDirectory directory, Duration wait, Duration timeout) {
+        this.directory = directory;
         this.wait = wait;
         this.timeout = timeout;
     }
@@ -67,7 +67,7 @@ final class ClusterCalls implements AutoCloseable {
         boolean holds() throws IOException, InterruptedException;
     }
 
-    /** Returns false if the condition still doesn't hold after this time. Nothing reports what is waited for here. */
+    /** Polls a condition for which there is no notification. Returns false if it does not hold within this time. */
     static boolean await(Duration time, Condition condition) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + time.toNanos();
         while (!condition.holds()) {
@@ -82,7 +82,7 @@ final class ClusterCalls implements AutoCloseable {
     private RpcClient rpc(String endpoint, String user) {
         return clients.computeIfAbsent(
                         List.of(endpoint, user),
-                        absent -> ConnectionFlags.of(folder.clientFlags(), Map.of())
+                        absent -> ConnectionFlags.of(directory.clientFlags(), Map.of())
                                 .with("endpoints", endpoint)
                                 .with("user", user)
                                 .builder()
@@ -92,10 +92,10 @@ final class ClusterCalls implements AutoCloseable {
     }
 
     private RpcClient rpc(String endpoint) {
-        return rpc(endpoint, folder.clientFlags().getOrDefault("user", ""));
+        return rpc(endpoint, directory.clientFlags().getOrDefault("user", ""));
     }
 
-    /** Returns whether a member answers clients, if only with a refusal. */
+    /** Returns whether a member responds to clients, even if it only demands authentication. */
     boolean serves(LocalMember member) throws InterruptedException {
         try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), member.clientPort())) {
             // A client that finds no listener would back off, and notice it late.
@@ -114,51 +114,49 @@ final class ClusterCalls implements AutoCloseable {
         return rpc(member.clientUrl()).maintenance().status(StatusRequest.getDefaultInstance(), timeout);
     }
 
-    /** Returns the members that a member knows of; none if it doesn't answer. */
+    /** Returns a member's view of the membership; empty if it does not respond. */
     List<Member> knownMembers(String endpoint) throws InterruptedException {
         try {
             return getResponse(rpc(endpoint).cluster().list(MemberListRequest.getDefaultInstance(), timeout))
                     .getMembersList();
-        } catch (CallFailedException silence) {
+        } catch (CallFailedException noResponse) {
             return List.of();
         }
     }
 
-    /**
-     * Returns the address of a voter that knows a leader; that of the member {@code avoided} only if there is no other.
-     */
+    /** Returns the address of a voter that has a leader. The member {@code avoided} is the last choice. */
     String findContact(String avoided) throws IOException, InterruptedException {
-        List<LocalMember> candidates = new ArrayList<>(folder.members());
-        candidates.removeIf(member -> !member.isAwake());
+        List<LocalMember> candidates = new ArrayList<>(directory.members());
+        candidates.removeIf(member -> !member.isActive());
         candidates.sort(Comparator.comparing(member -> member.name().equals(avoided)));
         List<String> found = new ArrayList<>();
         // An election may be under way.
         boolean isFound = !candidates.isEmpty()
                 && await(timeout, () -> {
                     for (LocalMember member : candidates) {
-                        if (knowsLeader(member)) {
+                        if (hasLeader(member)) {
                             return found.add(member.clientUrl());
                         }
                     }
                     return false;
                 });
         if (!isFound) {
-            throw new IllegalStateException("no member that runs knows a leader; see 'pharos cluster status'");
+            throw new IllegalStateException("no running member has a leader; see 'pharos cluster status'");
         }
         return found.get(0);
     }
 
-    /** Returns whether a member that runs confirms that it is current. That needs no login, which needs a leader. */
+    /** Returns whether a running member serves a linearizable read. Does not log in, since a login needs a leader. */
     boolean hasQuorum() throws IOException, InterruptedException {
-        for (LocalMember member : folder.members()) {
-            if (member.isAwake() && answersLinearizably(member)) {
+        for (LocalMember member : directory.members()) {
+            if (member.isActive() && servesLinearizableRead(member)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean answersLinearizably(LocalMember member) throws InterruptedException {
+    private boolean servesLinearizableRead(LocalMember member) throws InterruptedException {
         try {
             getResponse(rpc(member.clientUrl(), "").auth().status(AuthStatusRequest.getDefaultInstance(), timeout));
             return true;
@@ -167,7 +165,7 @@ final class ClusterCalls implements AutoCloseable {
         }
     }
 
-    /** Returns the version that a cluster without TLS speaks; nothing while it hasn't decided. */
+    /** Returns the cluster version of a cluster without TLS; empty while the version is undecided. */
     Optional<String> clusterVersion(String contact) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://" + contact.replace("http://", "") + "/version"))
@@ -183,7 +181,7 @@ final class ClusterCalls implements AutoCloseable {
                 .map(found -> found.group(1));
     }
 
-    private boolean knowsLeader(LocalMember member) throws InterruptedException {
+    private boolean hasLeader(LocalMember member) throws InterruptedException {
         try {
             StatusResponse status = getResponse(status(member));
             return status.getLeader() != 0 && !status.getIsLearner();
@@ -196,7 +194,7 @@ final class ClusterCalls implements AutoCloseable {
     private void requireLogin(CallFailedException failure) {
         if (failure.is(EtcdError.AUTH_FAILED)) {
             throw new IllegalStateException(
-                    "root's password has changed; write it into " + folder.rootPassword(), failure);
+                    "cannot log in as root; write the current password to " + directory.rootPassword(), failure);
         }
     }
 
@@ -204,7 +202,7 @@ final class ClusterCalls implements AutoCloseable {
     List<Member> members(String contact) throws InterruptedException {
         MemberListRequest request =
                 MemberListRequest.newBuilder().setLinearizable(true).build();
-        return repeat("list the members", () -> rpc(contact).cluster().list(request, timeout))
+        return retry("list the members", () -> rpc(contact).cluster().list(request, timeout))
                 .orElseThrow()
                 .getMembersList();
     }
@@ -225,57 +223,57 @@ final class ClusterCalls implements AutoCloseable {
                 .addPeerURLs(member.peerUrl())
                 .setIsLearner(true)
                 .build();
-        repeat("add " + member.name(), () -> rpc(contact).cluster().add(request, timeout), EtcdError.PEER_URL_EXISTS);
+        retry("add " + member.name(), () -> rpc(contact).cluster().add(request, timeout), EtcdError.PEER_URL_EXISTS);
     }
 
     void promote(String contact, String name, long id) throws InterruptedException {
         MemberPromoteRequest request =
                 MemberPromoteRequest.newBuilder().setID(id).build();
-        repeat("promote " + name, () -> rpc(contact).cluster().promote(request, timeout), EtcdError.MEMBER_NOT_LEARNER);
+        retry("promote " + name, () -> rpc(contact).cluster().promote(request, timeout), EtcdError.MEMBER_NOT_LEARNER);
     }
 
     void remove(String contact, String name, long id) throws InterruptedException {
         MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
-        repeat("remove " + name, () -> rpc(contact).cluster().remove(request, timeout), EtcdError.MEMBER_NOT_FOUND);
+        retry("remove " + name, () -> rpc(contact).cluster().remove(request, timeout), EtcdError.MEMBER_NOT_FOUND);
     }
 
     /** Enables authentication unless it is enabled. Can be repeated after an interruption. */
     void enableAuth(String contact) throws InterruptedException {
         AuthRpc auth = rpc(contact, "").auth();
         String what = "enable authentication";
-        if (repeat(what, () -> auth.status(AuthStatusRequest.getDefaultInstance(), timeout), EtcdError.USER_EMPTY)
+        if (retry(what, () -> auth.status(AuthStatusRequest.getDefaultInstance(), timeout), EtcdError.USER_EMPTY)
                 .map(AuthStatusResponse::getEnabled)
                 .orElse(true)) {
             return;
         }
-        String password = NewPassword.inFile(folder.rootPassword());
+        String password = NewPassword.inFile(directory.rootPassword());
         AuthUserAddRequest user = AuthUserAddRequest.newBuilder()
                 .setName("root")
                 .setPassword(password)
                 .build();
-        if (repeat(what, () -> auth.addUser(user, timeout), EtcdError.USER_EXISTS)
+        if (retry(what, () -> auth.addUser(user, timeout), EtcdError.USER_EXISTS)
                 .isEmpty()) {
             AuthUserChangePasswordRequest change = AuthUserChangePasswordRequest.newBuilder()
                     .setName("root")
                     .setPassword(password)
                     .build();
-            repeat(what, () -> auth.changePassword(change, timeout));
+            retry(what, () -> auth.changePassword(change, timeout));
         }
         AuthUserGrantRoleRequest grant = AuthUserGrantRoleRequest.newBuilder()
                 .setUser("root")
                 .setRole("root")
                 .build();
-        repeat(what, () -> auth.grantRole(grant, timeout));
-        repeat(what, () -> auth.enable(AuthEnableRequest.getDefaultInstance(), timeout), EtcdError.USER_EMPTY);
+        retry(what, () -> auth.grantRole(grant, timeout));
+        retry(what, () -> auth.enable(AuthEnableRequest.getDefaultInstance(), timeout), EtcdError.USER_EMPTY);
     }
 
     /**
-     * Repeats a call while it may succeed later. For example, a cluster refuses changes in its first five seconds.
+     * Retries a call while it may succeed later. For example, a cluster rejects changes in its first five seconds.
      *
      * @param done errors that say that an earlier attempt has succeeded
      * @return the response; empty after one of those errors
      */
-    private <A> Optional<A> repeat(String what, Supplier<CompletableFuture<A>> call, EtcdError... done)
+    private <A> Optional<A> retry(String what, Supplier<CompletableFuture<A>> call, EtcdError... done)
             throws InterruptedException {
         long deadline = System.nanoTime() + wait.toNanos();
         while (true) {
@@ -286,10 +284,10 @@ final class ClusterCalls implements AutoCloseable {
                 if (Stream.of(done).anyMatch(failure::is)) {
                     return Optional.empty();
                 }
-                boolean mayPass = failure.is(EtcdError.LEARNER_NOT_READY)
+                boolean isRetryable = failure.is(EtcdError.LEARNER_NOT_READY)
                         || failure.is(EtcdError.NOT_LEADER)
                         || (failure.isTransient() && !failure.is(EtcdError.NOT_ENOUGH_STARTED_MEMBERS));
-                if (!mayPass || System.nanoTime() - deadline >= 0) {
+                if (!isRetryable || System.nanoTime() - deadline >= 0) {
                     throw new IllegalStateException("cannot " + what + ": " + failure.getMessage(), failure);
                 }
             }

@@ -26,27 +26,27 @@ import java.util.stream.Stream;
 /** A command of {@code pharos cluster}. */
 public final class ClusterCommand implements Command {
     public static final String SUMMARY = """
-            Runs a cluster on this machine. All is in one folder, DIR: DIR/NAME/data has the data of a member,
-            DIR/NAME/log its log, and DIR/removed the files of former members.
+            Runs a cluster on this machine. All files are in one directory, DIR: a member's data is in DIR/NAME/data,
+            its log is DIR/NAME/log, and the files of former members are in DIR/removed.
             ". DIR/env" points etcdctl and the other clients at the cluster.
-            A command succeeds if what you asked for is so. You can repeat it, but name the member for add and join.""";
+            Commands are idempotent, but add and join create another member each time unless you specify a NAME.""";
 
     /** The flags of all commands. */
     public static final List<Flag> FLAGS = List.of(
-            Flag.string("dir", "pharos-cluster", "the folder; or PHAROS_CLUSTER_DIR")
+            Flag.string("dir", "pharos-cluster", "cluster directory; also set by PHAROS_CLUSTER_DIR")
                     .withShorthand('d'),
-            Flag.integer("port", "23790", "first port for new members, if it is free; or PHAROS_CLUSTER_PORT")
+            Flag.integer("port", "23790", "first port to try for new members; also set by PHAROS_CLUSTER_PORT")
                     .withShorthand('p'),
-            Flag.duration("wait", "3m", "how long to wait for members, or for the cluster to agree")
+            Flag.duration("wait", "3m", "timeout for members to start and for membership changes")
                     .withShorthand('w'),
             CommonFlags.OUTPUT);
 
     private static final String START = """
-            Creates a cluster, or starts the members that don't run
-            A new cluster has COUNT members (3; at most 7), m1 and so on. They get the FLAGs at every start.""";
+            Creates a cluster, or starts its stopped members
+            A new cluster has COUNT members (default 3, at most 7), named m1, m2, ... FLAGs apply at every start.""";
 
     private static final Flag LEARNER =
-            Flag.bool("learner", "the member stays a learner, without a vote, until you promote it");
+            Flag.bool("learner", "keep the member a non-voting learner until you promote it");
 
     /** What a command does with its arguments. */
     private interface Action {
@@ -79,8 +79,8 @@ public final class ClusterCommand implements Command {
                         "[COUNT | NAME...] [-- FLAG...]",
                         START,
                         ClusterOperations::start,
-                        Flag.bool("secure", "with TLS and a user root; certificates and password are in DIR/security")),
-                command("status", "", "Shows the members", (cluster, none) -> cluster.status()),
+                        Flag.bool("secure", "enable TLS and authentication; the secrets are stored in DIR/security")),
+                command("status", "", "Shows the status of the members", (cluster, none) -> cluster.status()),
                 command(
                         "endpoints",
                         "",
@@ -89,17 +89,17 @@ public final class ClusterCommand implements Command {
                 command(
                         "stop",
                         "[NAME...]",
-                        "Stops all members, or these",
+                        "Stops the named members, or all members",
                         (cluster, names) -> cluster.processes().stop(cluster.named(names))),
                 command(
                         "restart",
                         "[NAME...]",
-                        "Restarts all members, or these, one after the other",
+                        "Restarts the named members, or all members, one at a time",
                         (cluster, names) -> cluster.processes().restart(cluster.named(names))),
                 command(
                         "kill",
                         "NAME...",
-                        "Ends members at once (SIGKILL); nothing acknowledged is lost",
+                        "Kills members (SIGKILL); no acknowledged write is lost",
                         (cluster, names) -> cluster.processes().kill(cluster.named(names))),
                 command(
                         "pause",
@@ -109,8 +109,8 @@ public final class ClusterCommand implements Command {
                 command(
                         "resume",
                         "NAME...",
-                        "Lets frozen members go on",
-                        (cluster, names) -> cluster.processes().signal(cluster.named(names), "CONT", "goes on")));
+                        "Resumes frozen members (SIGCONT)",
+                        (cluster, names) -> cluster.processes().signal(cluster.named(names), "CONT", "is running")));
     }
 
     private static Stream<Command> forMembership() {
@@ -124,13 +124,13 @@ public final class ClusterCommand implements Command {
                 command(
                         "join",
                         "HOST:PORT [NAME]",
-                        "Adds a member to a cluster of Pharos or etcd that was started otherwise",
+                        "Adds a member to a Pharos or etcd cluster that this command does not manage",
                         ClusterOperations::join,
                         LEARNER),
                 command(
                         "promote",
                         "NAME",
-                        "Makes a voter of a learner, once it has caught up",
+                        "Promotes a learner to a voting member once it has caught up",
                         (cluster, names) -> cluster.promote(names.get(0))),
                 command(
                         "remove",
@@ -140,7 +140,7 @@ public final class ClusterCommand implements Command {
                 command(
                         "replace",
                         "NAME",
-                        "Removes a dead member, and adds a new one in its place",
+                        "Removes a dead member, and adds a new member in its place",
                         (cluster, names) -> cluster.replace(names.get(0))));
     }
 
@@ -150,9 +150,9 @@ public final class ClusterCommand implements Command {
                         "restore",
                         "BACKUP [COUNT]",
                         """
-                                Starts the stopped cluster, or a new one, from a backup
-                                BACKUP is the directory or s3://BUCKET/FOLDER of pharos backup, or a file of
-                                etcdctl snapshot save. The former data is kept in DIR/removed.""",
+                                Restores a backup into the stopped cluster, or into a new cluster, and starts it
+                                BACKUP is a directory or s3://BUCKET/PREFIX written by pharos backup, or a file from
+                                etcdctl snapshot save. The old data is kept in DIR/removed.""",
                         ClusterOperations::restore,
                         BackupCommands.TO_MOMENT,
                         BackupCommands.KEY_FILE,
@@ -161,14 +161,15 @@ public final class ClusterCommand implements Command {
                         "recover",
                         "[NAME...]",
                         """
-                                Goes on after the majority of the members is lost for ever; it shows the loss, and asks
-                                It compares the data of all members, or of these, and builds all members anew from
-                                the most complete. For a cluster on several machines, run it with --data-dir on a
-                                survivor's. See docs/operate/recovery.md.""",
+                                Rebuilds the cluster after a majority of its members is permanently lost
+                                Compares the data of the named members, or of all members, reports which writes may be
+                                lost, and asks for confirmation. Then rebuilds all members from the most complete data.
+                                For a cluster on several machines, run it with --data-dir on a surviving member.
+                                See docs/operate/recovery.md.""",
                         ClusterOperations::recover,
-                        Flag.string("data-dir", "", "recover the stopped member in this directory, in place of DIR"),
-                        Flag.string("wal-dir", "", "that member's --wal-dir, if it has one"),
-                        Flag.string("from", "", "a continuous backup, which is used if it has more writes"),
+                        Flag.string("data-dir", "", "recover the stopped member in this data directory, not DIR"),
+                        Flag.string("wal-dir", "", "WAL directory of that member, if it is separate"),
+                        Flag.string("from", "", "continuous backup to use if it has writes that the members lack"),
                         BackupCommands.KEY_FILE,
                         BackupCommands.LEASE_WAIT,
                         Confirmation.DRY_RUN,
@@ -197,18 +198,18 @@ public final class ClusterCommand implements Command {
         if (!port.matches("[1-9][0-9]{0,4}") || Integer.parseInt(port) >= 65_535) {
             throw ExitException.badArguments("--port must be from 1 to 65534, not " + port);
         }
-        ClusterDirectory folder = new ClusterDirectory(RawProcessArguments.path(setting(command, "dir")));
-        try (ClusterOperations cluster = new ClusterOperations(command, folder, Integer.parseInt(port))) {
+        ClusterDirectory directory = new ClusterDirectory(RawProcessArguments.path(setting(command, "dir")));
+        try (ClusterOperations cluster = new ClusterOperations(command, directory, Integer.parseInt(port))) {
             if (!Set.of("start", "join", "restore").contains(syntax.path())
-                    && folder.members().isEmpty()) {
+                    && directory.members().isEmpty()) {
                 throw new IllegalStateException(
-                        "there is no cluster in " + folder.root() + "; start one, or name its folder with --dir");
+                        "there is no cluster in " + directory.root() + "; start one, or specify its --dir");
             }
             if (Set.of("status", "endpoints").contains(syntax.path())) {
                 action.run(cluster, arguments);
                 return;
             }
-            change(command, folder, cluster, arguments);
+            change(command, directory, cluster, arguments);
             if (isJson) {
                 cluster.showMembers();
             }
@@ -228,7 +229,7 @@ public final class ClusterCommand implements Command {
 
     private static void recoverInPlace(RunningCommand command) throws IOException, InterruptedException {
         if (!command.positional().isEmpty() || CommonFlags.isJsonOutput(command.arguments())) {
-            throw ExitException.badArguments("--data-dir takes neither names of members nor -o json");
+            throw ExitException.badArguments("--data-dir cannot be combined with member names or -o json");
         }
         DataDir dir = DataDir.at(
                 RawProcessArguments.path(command.arguments().string("data-dir")),
@@ -248,20 +249,21 @@ public final class ClusterCommand implements Command {
 
     /** Runs the action while no other command changes the cluster. */
     private void change(
-            RunningCommand command, ClusterDirectory folder, ClusterOperations cluster, List<String> arguments)
+            RunningCommand command, ClusterDirectory directory, ClusterOperations cluster, List<String> arguments)
             throws IOException, InterruptedException {
-        Path file = Files.createDirectories(folder.root()).resolve("lock");
+        Path file = Files.createDirectories(directory.root()).resolve("lock");
         try (FileChannel lock = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {
-                command.printDiagnostic("waiting for another command that changes this cluster");
+                command.printDiagnostic("waiting for another command that is changing this cluster");
                 if (!ClusterCalls.await(command.arguments().duration("wait"), () -> lock.tryLock() != null)) {
-                    throw new IllegalStateException("another command still changes the cluster in " + folder.root());
+                    throw new IllegalStateException(
+                            "another command is still changing the cluster in " + directory.root());
                 }
             }
-            folder.completeSuccession().forEach(command::printDiagnostic);
+            directory.completeSuccession().forEach(command::printDiagnostic);
             action.run(cluster, arguments);
-            if (!folder.isSecure() || Files.exists(folder.variables())) {
-                folder.saveVariables();
+            if (!directory.isSecure() || Files.exists(directory.variables())) {
+                directory.saveVariables();
             }
         }
     }
@@ -274,7 +276,7 @@ public final class ClusterCommand implements Command {
                 ? command.arguments().string(flag)
                 : variable;
         if (value.isEmpty()) {
-            throw ExitException.badArguments("--" + flag + " is empty");
+            throw ExitException.badArguments("--" + flag + " must not be empty");
         }
         return value;
     }

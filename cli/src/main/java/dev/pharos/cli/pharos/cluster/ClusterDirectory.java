@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The folder of a cluster on this machine: its members, their common flags, and its secrets. Not thread-safe. */
+/** The directory of a cluster on this machine: its members, their common flags, and its secrets. Not thread-safe. */
 final class ClusterDirectory {
     static final String HOST = "127.0.0.1";
 
@@ -51,9 +51,9 @@ final class ClusterDirectory {
             return List.of();
         }
         List<LocalMember> members = new ArrayList<>();
-        try (Stream<Path> folders = Files.list(root)) {
-            for (Path folder : folders.filter(LocalMember::isIn).toList()) {
-                members.add(LocalMember.read(folder, isSecure()));
+        try (Stream<Path> directories = Files.list(root)) {
+            for (Path directory : directories.filter(LocalMember::isIn).toList()) {
+                members.add(LocalMember.read(directory, isSecure()));
             }
         }
         members.sort(
@@ -70,14 +70,14 @@ final class ClusterDirectory {
         return find(name).orElseThrow(() -> new IllegalStateException("there is no member " + name + " in " + root));
     }
 
-    /** Returns a member that isn't saved yet. It has the first two ports from this one on that nobody uses. */
+    /** Returns a member that isn't saved yet. It gets the first free pair of ports from {@code firstPort} up. */
     LocalMember newMember(String name, int firstPort) throws IOException {
         if (!name.matches("[A-Za-z][A-Za-z0-9._-]{0,62}")
                 || Set.of(REMOVED, "security", "flags", "token", "env", "lock").contains(name)) {
-            throw ExitException.badArguments(ByteText.ofUnicode("'" + name + "' cannot be the name of a member"));
+            throw ExitException.badArguments(ByteText.ofUnicode("'" + name + "' is not a valid member name"));
         }
         if (Files.exists(root.resolve(name))) {
-            throw new IllegalStateException(root.resolve(name) + " is in the way of a new member; move it away");
+            throw new IllegalStateException(root.resolve(name) + " already exists; move it, or choose another name");
         }
         Set<Integer> own = new HashSet<>();
         members().forEach(member -> own.addAll(member.ports()));
@@ -87,7 +87,7 @@ final class ClusterDirectory {
                 return member;
             }
         }
-        throw new IllegalStateException("no two ports from " + firstPort + " on are free; choose others with --port");
+        throw new IllegalStateException("no free pair of ports from " + firstPort + " upward; change --port");
     }
 
     /** Returns the first of m1, m2 and so on that no member has or had. */
@@ -104,13 +104,13 @@ final class ClusterDirectory {
     }
 
     /** Moves the files of a former member away, so that it can't be started again, and returns where they are. */
-    Path putAway(LocalMember member) throws IOException {
+    Path moveToRemoved(LocalMember member) throws IOException {
         Path removed = Files.createDirectories(root.resolve(REMOVED));
         int number = 1;
         while (Files.exists(removed.resolve(member.name() + "." + number))) {
             number++;
         }
-        return Files.move(member.folder(), removed.resolve(member.name() + "." + number));
+        return Files.move(member.directory(), removed.resolve(member.name() + "." + number));
     }
 
     String endpoints() throws IOException {
@@ -150,7 +150,7 @@ final class ClusterDirectory {
                 : "pharos-cluster";
     }
 
-    /** Returns where the members of a cluster are built that is to succeed this one. */
+    /** Returns the directory in which the members of a successor cluster are built. */
     Path draft() {
         return root.resolve(".draft");
     }
@@ -161,23 +161,23 @@ final class ClusterDirectory {
         DurableFiles.rename(draft(), root.resolve(SUCCESSOR));
     }
 
-    /** Replaces the members by those of a committed draft, if there is one. Returns what there is to say about it. */
+    /** Replaces the members with those of a committed draft, if there is one. Returns messages for the user. */
     List<String> completeSuccession() throws IOException {
         Path successor = root.resolve(SUCCESSOR);
-        List<String> news = new ArrayList<>();
+        List<String> messages = new ArrayList<>();
         for (LocalMember member : new ClusterDirectory(successor).members()) {
             Optional<LocalMember> former = find(member.name());
             if (former.isPresent() && Files.exists(former.get().data())) {
-                news.add("what " + member.name() + " left is in " + putAway(former.get()));
+                messages.add("moved the old files of " + member.name() + " to " + moveToRemoved(former.get()));
             }
             DurableDirectories.remove(root.resolve(member.name()));
-            DurableFiles.rename(member.folder(), root.resolve(member.name()));
+            DurableFiles.rename(member.directory(), root.resolve(member.name()));
         }
         if (Files.exists(successor.resolve("token"))) {
             DurableFiles.replace(root.resolve("token"), Files.readString(successor.resolve("token")));
         }
         DurableDirectories.remove(successor);
-        return news;
+        return messages;
     }
 
     boolean isSecure() {
@@ -188,7 +188,7 @@ final class ClusterDirectory {
         return root.resolve("security").resolve(name);
     }
 
-    /** Creates a CA, one certificate for all members, and a password. The folder appears only when it is complete. */
+    /** Creates a CA, one certificate for all members, and a password. The directory appears atomically. */
     void createSecrets() throws IOException {
         Path draft = root.resolve("security.new");
         CertificateAuthority authority = CertificateAuthority.create("pharos-cluster CA", AUTHORITY_VALIDITY);

@@ -37,29 +37,31 @@ final class ClusterOperations implements AutoCloseable {
 
     private static final int MAX_MEMBERS = 7;
     private static final int DEFAULT_MEMBERS = 3;
-    private static final Duration SELF_END_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SELF_EXIT_TIMEOUT = Duration.ofSeconds(10);
 
     private final RunningCommand command;
     private final ParsedArguments arguments;
-    private final ClusterDirectory folder;
+    private final ClusterDirectory directory;
     private final int firstPort;
     private final ClusterCalls calls;
     private final MemberProcesses processes;
 
-    ClusterOperations(RunningCommand command, ClusterDirectory folder, int firstPort) {
+    ClusterOperations(RunningCommand command, ClusterDirectory directory, int firstPort) {
         this.command = command;
         this.arguments = command.arguments();
-        this.folder = folder;
+        this.directory = directory;
         this.firstPort = firstPort;
         Duration wait = arguments.duration("wait");
         this.calls = new ClusterCalls(
-                folder, wait, Duration.ofSeconds(5L * command.processContext().slowdown()));
+                directory,
+                wait,
+                Duration.ofSeconds(5L * command.processContext().slowdown()));
         this.processes =
-                new MemberProcesses(folder, calls, command.processContext().environment(), wait, this::say);
+                new MemberProcesses(directory, calls, command.processContext().environment(), wait, this::report);
     }
 
     /** Prints progress. With JSON output, standard output has only the status at the end. */
-    private void say(String line) {
+    private void report(String line) {
         (CommonFlags.isJsonOutput(arguments) ? command.err() : command.out())
                 .line(ByteText.ofUnicode(line))
                 .flush();
@@ -73,9 +75,9 @@ final class ClusterOperations implements AutoCloseable {
     List<LocalMember> named(List<String> names) throws IOException {
         List<LocalMember> members = new ArrayList<>();
         for (String name : new LinkedHashSet<>(names)) {
-            members.add(folder.member(name));
+            members.add(directory.member(name));
         }
-        return names.isEmpty() ? folder.members() : members;
+        return names.isEmpty() ? directory.members() : members;
     }
 
     void start(List<String> words) throws IOException, InterruptedException {
@@ -85,43 +87,44 @@ final class ClusterOperations implements AutoCloseable {
         List<String> flags = words.subList(own, words.size());
         int count = hasCount ? count(words.get(0)) : DEFAULT_MEMBERS;
         boolean asksForSecurity = arguments.isTrue("secure");
-        int size = folder.members().size();
+        int size = directory.members().size();
         if (size == 0 && names.isEmpty()) {
-            if (asksForSecurity && !folder.isSecure()) {
-                folder.createSecrets();
+            if (asksForSecurity && !directory.isSecure()) {
+                directory.createSecrets();
             }
-            folder.saveFlags(flags);
+            directory.saveFlags(flags);
             createMembers(count);
-        } else if (asksForSecurity && !folder.isSecure()) {
-            throw rejection("was created without --secure; choose another folder with --dir");
+        } else if (asksForSecurity && !directory.isSecure()) {
+            throw rejection("was created without --secure; choose another directory with --dir");
         } else if (hasCount && count != size) {
-            throw rejection("has " + size + " members; use add or remove");
+            throw rejection("has " + size + " members; change the number with pharos cluster add or remove");
         } else if (!flags.isEmpty()) {
-            throw rejection(
-                    "has its flags already; change them in " + folder.root().resolve("flags") + ", one on each line");
+            throw rejection("already exists; to change its flags, edit "
+                    + directory.root().resolve("flags") + " (one per line)");
         }
         List<LocalMember> members = named(names);
         processes.start(members);
-        if (folder.isSecure() && (asksForSecurity || !Files.exists(folder.variables()))) {
+        if (directory.isSecure() && (asksForSecurity || !Files.exists(directory.variables()))) {
             calls.enableAuth(members.get(0).clientUrl());
-            say("TLS and authentication are on. The password of the user root is in " + folder.rootPassword());
+            report("TLS and authentication are enabled. The password of the user root is in "
+                    + directory.rootPassword());
         }
-        folder.saveVariables();
+        directory.saveVariables();
         if (names.isEmpty()) {
-            say("The web console is at " + members.get(0).clientUrl() + "/ui/");
-            say("To point etcdctl and the other clients at this cluster, run: . "
-                    + TerminalText.shellWord(folder.variables().toString()));
+            report("The web console is at " + members.get(0).clientUrl() + "/ui/");
+            report("To point etcdctl and the other clients at this cluster, run: . "
+                    + TerminalText.shellWord(directory.variables().toString()));
         }
     }
 
     private IllegalStateException rejection(String reason) {
-        return new IllegalStateException("the cluster in " + folder.root() + " " + reason);
+        return new IllegalStateException("the cluster in " + directory.root() + " " + reason);
     }
 
     private static int count(String word) {
         if (!word.matches("[1-" + MAX_MEMBERS + "]")) {
             throw ExitException.badArguments(
-                    ByteText.ofUnicode("a cluster has 1 to " + MAX_MEMBERS + " members, not " + word));
+                    ByteText.ofUnicode("a cluster must have 1 to " + MAX_MEMBERS + " members, not " + word));
         }
         return Integer.parseInt(word);
     }
@@ -129,7 +132,7 @@ final class ClusterOperations implements AutoCloseable {
     private void createMembers(int count) throws IOException {
         List<LocalMember> members = new ArrayList<>();
         for (int number = 1; number <= count; number++) {
-            members.add(folder.newMember(
+            members.add(directory.newMember(
                     "m" + number,
                     members.isEmpty() ? firstPort : members.get(number - 2).peerPort() + 1));
         }
@@ -152,11 +155,11 @@ final class ClusterOperations implements AutoCloseable {
         String contact = words.get(0);
         if (!contact.matches("(http://)?[^/:]+:[0-9]+")) {
             throw ExitException.badArguments(
-                    ByteText.ofUnicode("join needs the HOST:PORT at which clients reach a member, not " + contact));
+                    ByteText.ofUnicode("join requires the client address of a member as HOST:PORT, not " + contact));
         }
         if (calls.knownMembers(contact).isEmpty()) {
             throw new IllegalStateException(
-                    "no cluster lists its members at " + contact + "; it must have neither TLS nor users");
+                    "cannot list the members at " + contact + "; join requires a running cluster without TLS or users");
         }
         calls.clusterVersion(contact).flatMap(EtcdVersions::findJoinObstacle).ifPresent(obstacle -> {
             throw new IllegalStateException("nothing was changed: " + obstacle);
@@ -166,8 +169,8 @@ final class ClusterOperations implements AutoCloseable {
 
     private void add(Optional<String> contact, List<String> names, boolean isLearner)
             throws IOException, InterruptedException {
-        String name = names.isEmpty() ? folder.unusedName() : names.get(0);
-        Optional<LocalMember> known = folder.find(name);
+        String name = names.isEmpty() ? directory.unusedName() : names.get(0);
+        Optional<LocalMember> known = directory.find(name);
         if (known.isPresent()
                 && !known.get().isRunning()
                 && !Files.exists(known.get().data())) {
@@ -184,17 +187,17 @@ final class ClusterOperations implements AutoCloseable {
             if (!isLearner) {
                 promote(contact.isPresent() ? contact.get() : calls.findContact(name), name);
             }
-        } else if (folder.members().size() >= MAX_MEMBERS) {
-            throw rejection("has " + MAX_MEMBERS + " members, which is the most");
+        } else if (directory.members().size() >= MAX_MEMBERS) {
+            throw rejection("already has the maximum of " + MAX_MEMBERS + " members");
         } else {
-            LocalMember member = folder.newMember(name, firstPort);
+            LocalMember member = directory.newMember(name, firstPort);
             joinAsLearner(contact.isPresent() ? contact.get() : calls.findContact(""), member, isLearner);
         }
     }
 
     /**
      * Adds a member to the cluster of the contact, and starts it. It is a learner until it has caught up, and is
-     * removed again if it doesn't get there, so it never costs the cluster its majority.
+     * removed again if it fails to catch up, so it never costs the cluster its quorum.
      */
     private void joinAsLearner(String contact, LocalMember member, boolean isLearner)
             throws IOException, InterruptedException {
@@ -206,20 +209,20 @@ final class ClusterOperations implements AutoCloseable {
                 continue;
             }
             if (other.getName().equals(member.name()) || other.getPeerURLsList().contains(member.peerUrl())) {
-                throw new IllegalStateException("the member " + other.getName() + " has this name or "
-                        + member.peerUrl() + "; choose another name, or --port");
+                throw new IllegalStateException("member " + other.getName() + " already uses this name or "
+                        + member.peerUrl() + "; choose another name or --port");
             }
             String name = other.getName().isEmpty() ? Long.toHexString(other.getID()) : other.getName();
             other.getPeerURLsList().forEach(url -> cluster.add(name + "=" + url));
         }
-        say("adding " + member.name());
-        // Saved first, so that this command can go on if it is interrupted.
+        report("adding " + member.name());
+        // Saved first, so that this command can be resumed if it is interrupted.
         member.save("existing", String.join(",", cluster));
         try {
             calls.addLearner(contact, member);
         } catch (IllegalStateException failure) {
             if (!(failure.getCause() instanceof CallOutcomeUnknownException)) {
-                DurableDirectories.remove(member.folder());
+                DurableDirectories.remove(member.directory());
             }
             throw failure;
         }
@@ -229,11 +232,11 @@ final class ClusterOperations implements AutoCloseable {
                 promote(contact, member.name());
             }
         } catch (IllegalStateException failure) {
-            say(member.name() + " could not join, so it is removed again: " + failure.getMessage());
+            report(member.name() + " could not join and is being removed: " + failure.getMessage());
             leave(contact, member.name());
             processes.kill(List.of(member));
-            putAway(member);
-            throw new IllegalStateException(member.name() + " could not join, and is no member", failure);
+            moveToRemoved(member);
+            throw new IllegalStateException(member.name() + " could not join and was removed", failure);
         }
     }
 
@@ -242,25 +245,25 @@ final class ClusterOperations implements AutoCloseable {
     }
 
     private void promote(String contact, String name) throws IOException, InterruptedException {
-        Member member = ClusterCalls.find(calls.members(contact), name, folder.find(name))
+        Member member = ClusterCalls.find(calls.members(contact), name, directory.find(name))
                 .orElseThrow(() -> rejection("has no member " + name));
         if (member.getIsLearner()) {
             calls.promote(contact, name, member.getID());
         }
-        say(name + " votes");
+        report(name + " is a voting member");
     }
 
     /** Removes a member from the cluster, if it belongs to it. */
     private void leave(String contact, String name) throws IOException, InterruptedException {
         List<Member> members = calls.members(contact);
-        Optional<Member> member = ClusterCalls.find(members, name, folder.find(name));
+        Optional<Member> member = ClusterCalls.find(members, name, directory.find(name));
         if (member.isPresent() && members.size() == 1) {
-            throw rejection("has no other member than " + name + "; to end it, use stop");
+            throw rejection("cannot remove its only member, " + name + "; to stop it, use pharos cluster stop");
         } else if (member.isPresent()) {
             calls.remove(contact, name, member.get().getID());
-            say(name + " (id " + Long.toHexString(member.get().getID()) + ") is no member any more");
-        } else if (folder.find(name).isPresent() || folder.wasRemoved(name)) {
-            say(name + " was removed before");
+            report(name + " (id " + Long.toHexString(member.get().getID()) + ") was removed from the cluster");
+        } else if (directory.find(name).isPresent() || directory.wasRemoved(name)) {
+            report(name + " was already removed");
         } else {
             throw rejection("has no member " + name);
         }
@@ -268,60 +271,60 @@ final class ClusterOperations implements AutoCloseable {
 
     void remove(String name) throws IOException, InterruptedException {
         leave(calls.findContact(name), name);
-        Optional<LocalMember> member = folder.find(name);
+        Optional<LocalMember> member = directory.find(name);
         if (member.isPresent()) {
-            // It ends by itself when it learns of its removal, unless it is frozen.
-            ClusterCalls.await(SELF_END_TIMEOUT, () -> !member.get().isAwake());
+            // The member exits when it learns of its removal, unless it is frozen.
+            ClusterCalls.await(SELF_EXIT_TIMEOUT, () -> !member.get().isActive());
             if (member.get().isRunning()) {
                 processes.kill(List.of(member.get()));
             }
-            putAway(member.get());
+            moveToRemoved(member.get());
         }
     }
 
-    private void putAway(LocalMember member) throws IOException {
-        say("what " + member.name() + " left is in " + folder.putAway(member));
+    private void moveToRemoved(LocalMember member) throws IOException {
+        report("moved the old files of " + member.name() + " to " + directory.moveToRemoved(member));
     }
 
     private static void requireDead(LocalMember member, String reason) {
         if (member.isRunning()) {
-            throw new IllegalStateException(member.name() + " runs; " + reason);
+            throw new IllegalStateException(member.name() + " is running; " + reason);
         }
     }
 
     void replace(String name) throws IOException, InterruptedException {
-        if (folder.find(name).isEmpty() && folder.wasRemoved(name)) {
+        if (directory.find(name).isEmpty() && directory.wasRemoved(name)) {
             add(Optional.empty(), List.of(name), false);
             return;
         }
-        LocalMember member = folder.member(name);
-        requireDead(member, "only a dead member is replaced (pharos cluster kill " + name + ")");
+        LocalMember member = directory.member(name);
+        requireDead(member, "only a dead member can be replaced (pharos cluster kill " + name + ")");
         String contact = calls.findContact(name);
         for (Member other : calls.members(contact)) {
             if (other.getIsLearner()
                     && !other.getPeerURLsList().contains(member.peerUrl())
-                    && folder.flags().stream().noneMatch(flag -> flag.contains("max-learners"))) {
-                throw rejection("has room for one learner, which the new member needs; promote or remove "
+                    && directory.flags().stream().noneMatch(flag -> flag.contains("max-learners"))) {
+                throw rejection("allows only one learner, and the new member must join as a learner; promote or remove "
                         + other.getName() + " first");
             }
         }
         leave(contact, name);
-        putAway(member);
+        moveToRemoved(member);
         joinAsLearner(calls.findContact(""), member, false);
     }
 
     void restore(List<String> words) throws IOException, InterruptedException {
-        int size = folder.members().size();
+        int size = directory.members().size();
         int count = words.size() > 1 ? count(words.get(1)) : DEFAULT_MEMBERS;
         if (size > 0 && words.size() > 1 && count != size) {
-            throw rejection("has " + size + " members; for another number, choose another folder with --dir");
+            throw rejection("has " + size + " members; for a different size, choose another directory with --dir");
         }
-        folder.members().forEach(member -> requireDead(member, "stop all members first (pharos cluster stop)"));
+        directory.members().forEach(member -> requireDead(member, "stop all members first (pharos cluster stop)"));
         try (WorkDirectory work = WorkDirectory.create(command.processContext().environment())) {
             StoreImage image = BackupCommands.read(
                     command, ByteText.ofUnicode(words.get(0)), BackupCommands.moment(command), work);
             NewCluster cluster = NewCluster.of(image, BackupCommands.leaseWait(command), work, command.progress());
-            say("Restored " + cluster.keys() + " keys, as they were at " + image + ".");
+            report("Restored " + cluster.keys() + " keys as of " + image + ".");
             if (size == 0) {
                 createMembers(count);
             }
@@ -331,18 +334,21 @@ final class ClusterOperations implements AutoCloseable {
 
     void recover(List<String> names) throws IOException, InterruptedException {
         List<LocalMember> running =
-                folder.members().stream().filter(LocalMember::isRunning).toList();
+                directory.members().stream().filter(LocalMember::isRunning).toList();
         if (calls.hasQuorum()) {
-            throw rejection("has a leader, and so its majority; for a dead member, use replace");
+            throw rejection("has a leader and a quorum; to replace a dead member, use pharos cluster replace");
         }
         try (WorkDirectory work = WorkDirectory.create(command.processContext().environment())) {
-            QuorumRecovery recovery = newRecovery(command, work, this::say);
+            QuorumRecovery recovery = newRecovery(command, work, this::report);
             // The files of a member without a leader don't change, so they can be read while it runs.
             StoppedMember survivor = recovery.compare(dataDirs(names));
             if (arguments.isTrue(Confirmation.DRY_RUN.name())) {
                 return;
             }
-            Confirmation.require(command, "This stops all members and rebuilds them from that data. Continue?");
+            Confirmation.require(
+                    command,
+                    "This stops all members and rebuilds them from the data selected above."
+                            + " All leases and locks will end. Continue?");
             processes.stop(running);
             replaceCluster(recovery.rebuild(survivor));
         }
@@ -356,20 +362,23 @@ final class ClusterOperations implements AutoCloseable {
 
     /** Gives all members, which are stopped, the data of a new cluster, and starts them. */
     private void replaceCluster(NewCluster cluster) throws IOException, InterruptedException {
-        List<LocalMember> members = folder.members();
-        DurableDirectories.remove(folder.draft());
+        List<LocalMember> members = directory.members();
+        DurableDirectories.remove(directory.draft());
         for (LocalMember member : members) {
             LocalMember next = new LocalMember(
-                    folder.draft().resolve(member.name()), member.isSecure(), member.clientPort(), member.peerPort());
+                    directory.draft().resolve(member.name()),
+                    member.isSecure(),
+                    member.clientPort(),
+                    member.peerPort());
             cluster.writeMember(
                     next.data(), Optional.empty(), next.name(), initialCluster(members), command.progress());
             next.save("new", initialCluster(members));
         }
-        folder.commitDraft(cluster.token());
-        folder.completeSuccession().forEach(this::say);
-        say(cluster.consequences().stripTrailing());
+        directory.commitDraft(cluster.token());
+        directory.completeSuccession().forEach(this::report);
+        report(cluster.consequences().stripTrailing());
         processes.waitingLonger(cluster.leaseWait()).start(members);
-        if (folder.isSecure()) {
+        if (directory.isSecure()) {
             calls.enableAuth(members.get(0).clientUrl());
             // Fails if root has another password in the backup.
             calls.members(members.get(0).clientUrl());
@@ -378,35 +387,33 @@ final class ClusterOperations implements AutoCloseable {
 
     static QuorumRecovery newRecovery(RunningCommand command, WorkDirectory work, Consumer<String> out) {
         QuorumRecovery.Options options = new QuorumRecovery.Options(
-                command.arguments().optionalString("from").map(place -> BackupCommands.source(command, place)),
+                command.arguments().optionalString("from").map(location -> BackupCommands.source(command, location)),
                 BackupCommands.leaseWait(command));
         return new QuorumRecovery(options, work, command.progress(), out, command::printDiagnostic);
     }
 
     /** Shows the members, and fails if the cluster has no leader. An election that is in progress may finish first. */
     void status() throws IOException, InterruptedException {
-        List<LocalMember> members = folder.members();
-        long running = members.stream().filter(LocalMember::isAwake).count();
+        List<LocalMember> members = directory.members();
+        long running = members.stream().filter(LocalMember::isActive).count();
         boolean hasQuorum = 2 * running > members.size();
         long deadline = System.nanoTime() + ELECTION_TIME.toNanos();
         ClusterStatus status = ClusterStatus.of(members, calls);
-        while (hasQuorum && !status.knowsLeader() && System.nanoTime() - deadline < 0) {
+        while (hasQuorum && !status.hasLeader() && System.nanoTime() - deadline < 0) {
             TimeUnit.MILLISECONDS.sleep(ClusterCalls.POLL_MILLIS);
             status = ClusterStatus.of(members, calls);
         }
         print(status);
-        if (!status.knowsLeader()) {
-            throw rejection("cannot serve: " + running + " of its " + members.size() + " members are running"
-                    + (hasQuorum
-                            ? ", but none of them knows a leader. Read their logs."
-                            : ". Use pharos cluster start.")
-                    + " If most members of the cluster are lost permanently, see docs/operate/recovery.md");
+        if (!status.hasLeader()) {
+            throw rejection("is unavailable: " + running + " of its " + members.size() + " members are running"
+                    + (hasQuorum ? ", but there is no leader. Check their logs." : ". Run pharos cluster start.")
+                    + " If a majority of the members is permanently lost, see docs/operate/recovery.md");
         }
     }
 
     /** Shows the members after a change, which has succeeded even if it has stopped the cluster. */
     void showMembers() throws IOException, InterruptedException {
-        print(ClusterStatus.of(folder.members(), calls));
+        print(ClusterStatus.of(directory.members(), calls));
     }
 
     private void print(ClusterStatus status) {
@@ -414,7 +421,7 @@ final class ClusterOperations implements AutoCloseable {
     }
 
     void endpoints() throws IOException {
-        String endpoints = folder.endpoints();
+        String endpoints = directory.endpoints();
         command.out()
                 .line(
                         CommonFlags.isJsonOutput(arguments)

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The status of all members of a cluster, for people and for programs. */
+/** The status of all members of a cluster, as a table or as JSON. */
 final class ClusterStatus {
     private static final List<String> FIELDS =
             List.of("name", "id", "pid", "role", "clients", "peers", "term", "index", "dbSize", "health");
@@ -28,12 +28,12 @@ final class ClusterStatus {
     private ClusterStatus() {}
 
     static ClusterStatus of(List<LocalMember> members, ClusterCalls calls) throws InterruptedException {
-        Map<LocalMember, CompletableFuture<StatusResponse>> answers = new LinkedHashMap<>();
+        Map<LocalMember, CompletableFuture<StatusResponse>> responses = new LinkedHashMap<>();
         members.stream()
-                .filter(member -> member.isAwake() && !waitsForLeases(member))
-                .forEach(member -> answers.put(member, calls.status(member)));
+                .filter(member -> member.isActive() && !waitsForLeases(member))
+                .forEach(member -> responses.put(member, calls.status(member)));
         List<Member> listed = new ArrayList<>();
-        for (LocalMember member : answers.keySet()) {
+        for (LocalMember member : responses.keySet()) {
             if (listed.isEmpty()) {
                 listed.addAll(calls.knownMembers(member.clientUrl()));
             }
@@ -47,11 +47,11 @@ final class ClusterStatus {
                 row.addProperty("id", Long.toHexString(known.getID()));
                 listed.remove(known);
             });
-            CompletableFuture<StatusResponse> answer = answers.get(member);
-            if (answer != null) {
-                describe(answer, row);
-            } else if (member.isAwake()) {
-                row.addProperty("health", "waits until the leases of the former cluster have ended");
+            CompletableFuture<StatusResponse> response = responses.get(member);
+            if (response != null) {
+                describe(response, row);
+            } else if (member.isActive()) {
+                row.addProperty("health", "waiting for the leases of the old cluster to expire");
             }
         }
         for (Member other : listed) {
@@ -74,9 +74,10 @@ final class ClusterStatus {
         return row;
     }
 
-    private static void describe(CompletableFuture<StatusResponse> answer, JsonObject row) throws InterruptedException {
+    private static void describe(CompletableFuture<StatusResponse> response, JsonObject row)
+            throws InterruptedException {
         try {
-            StatusResponse status = Futures.getResponse(answer);
+            StatusResponse status = Futures.getResponse(response);
             row.addProperty("id", Long.toHexString(status.getHeader().getMemberId()));
             row.addProperty("role", role(status));
             row.addProperty("term", status.getRaftTerm());
@@ -89,7 +90,7 @@ final class ClusterStatus {
                 row.addProperty("role", "learner");
                 row.addProperty("health", "ok");
             } else {
-                row.addProperty("health", failure.isTimeout() ? "no answer" : failure.description());
+                row.addProperty("health", failure.isTimeout() ? "no response" : failure.description());
             }
         }
     }
@@ -104,7 +105,7 @@ final class ClusterStatus {
         return status.getLeader() == status.getHeader().getMemberId() ? "leader" : "follower";
     }
 
-    boolean knowsLeader() {
+    boolean hasLeader() {
         return rows.asList().stream()
                 .map(row -> row.getAsJsonObject().get("role"))
                 .anyMatch(role -> role != null && role.getAsString().matches("leader|follower"));

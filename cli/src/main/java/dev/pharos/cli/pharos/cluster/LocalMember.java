@@ -21,12 +21,12 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * A member with its folder and its process. The process is known by its id and its start time, so that no other process
- * gets a signal.
+ * A member with its directory and its process. The process is identified by its ID and its start time, so that no other
+ * process gets a signal.
  *
- * @param folder has the name of the member
+ * @param directory has the name of the member
  */
-record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) {
+record LocalMember(Path directory, boolean isSecure, int clientPort, int peerPort) {
     private static final String SETTINGS = "settings";
     private static final int LOG_TAIL_BYTES = 8192;
     private static final int LOG_TAIL_LINES = 5;
@@ -43,44 +43,44 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
      */
     record Running(long pid, boolean isFrozen, boolean isDying) {}
 
-    static boolean isIn(Path folder) {
-        return Files.isRegularFile(folder.resolve(SETTINGS));
+    static boolean isIn(Path directory) {
+        return Files.isRegularFile(directory.resolve(SETTINGS));
     }
 
-    static LocalMember read(Path folder, boolean isSecure) throws IOException {
-        Properties settings = settings(folder);
+    static LocalMember read(Path directory, boolean isSecure) throws IOException {
+        Properties settings = settings(directory);
         try {
             return new LocalMember(
-                    folder,
+                    directory,
                     isSecure,
                     Integer.parseInt(settings.getProperty("client", "")),
                     Integer.parseInt(settings.getProperty("peer", "")));
         } catch (NumberFormatException damaged) {
-            throw new IOException(folder.resolve(SETTINGS) + " names no ports", damaged);
+            throw new IOException(directory.resolve(SETTINGS) + " does not contain valid ports", damaged);
         }
     }
 
-    private static Properties settings(Path folder) throws IOException {
+    private static Properties settings(Path directory) throws IOException {
         Properties settings = new Properties();
-        settings.load(new StringReader(Files.readString(folder.resolve(SETTINGS))));
+        settings.load(new StringReader(Files.readString(directory.resolve(SETTINGS))));
         return settings;
     }
 
     /**
-     * Makes this a member of the folder.
+     * Saves the settings, which adds this member to the cluster directory.
      *
      * @param state {@code new} or {@code existing}, for its first start
      * @param cluster the members at that time, as for {@code --initial-cluster}
      */
     void save(String state, String cluster) throws IOException {
         DurableFiles.replace(
-                Files.createDirectories(folder).resolve(SETTINGS),
+                Files.createDirectories(directory).resolve(SETTINGS),
                 String.join(
                         "\n", "client=" + clientPort, "peer=" + peerPort, "state=" + state, "cluster=" + cluster, ""));
     }
 
     String name() {
-        return folder.getFileName().toString();
+        return directory.getFileName().toString();
     }
 
     List<Integer> ports() {
@@ -100,11 +100,11 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
     }
 
     Path data() {
-        return folder.resolve("data");
+        return directory.resolve("data");
     }
 
     Path log() {
-        return folder.resolve("log");
+        return directory.resolve("log");
     }
 
     String logTail() throws IOException {
@@ -126,18 +126,17 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
     }
 
     /**
-     * Starts the process without waiting for it. It continues when this program ends.
+     * Starts the process without waiting for it. It continues when this command exits.
      *
-     * @param environment that of this program, in which the launcher has named itself
+     * @param environment the environment of this process, which contains the launcher's path
      */
     void launch(Map<String, String> environment, List<String> flags) throws IOException {
         for (int port : ports()) {
             if (!isFree(port)) {
-                throw new IllegalStateException(
-                        "somebody else listens on port " + port + ", which " + name() + " needs");
+                throw new IllegalStateException("cannot start " + name() + ": port " + port + " is already in use");
             }
         }
-        Properties settings = settings(folder);
+        Properties settings = settings(directory);
         List<String> command = new ArrayList<>(
                 List.of("setsid", ByteText.toUnicode(environment.getOrDefault("PHAROS_COMMAND", "pharos"))));
         command.addAll(List.of("--name", name(), "--data-dir", data().toString()));
@@ -158,13 +157,13 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
                 log(), "---- " + Instant.now() + " start\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         long pid = builder.start().pid();
         Files.writeString(
-                folder.resolve("pid"),
+                directory.resolve("pid"),
                 pid + " " + stat(pid).map(fields -> fields[START_TIME]).orElse("0") + "\n");
     }
 
     Optional<Running> process() {
         try {
-            String[] known = Files.readString(folder.resolve("pid")).strip().split(" ", -1);
+            String[] known = Files.readString(directory.resolve("pid")).strip().split(" ", -1);
             long pid = Long.parseLong(known[0]);
             return stat(pid)
                     .filter(fields -> known.length == 2 && fields[START_TIME].equals(known[1]) && !hasEnded(fields))
@@ -196,7 +195,7 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
     }
 
     /** Whether the process runs and isn't frozen. */
-    boolean isAwake() {
+    boolean isActive() {
         return process().filter(running -> !running.isFrozen()).isPresent();
     }
 

@@ -10,37 +10,37 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Starts and ends the processes of members, and says what it does. Each method can be repeated. Not thread-safe. */
+/** Starts and stops the processes of members, and reports progress. Methods are idempotent. Not thread-safe. */
 record MemberProcesses(
-        ClusterDirectory folder,
+        ClusterDirectory directory,
         ClusterCalls calls,
         Map<String, String> environment,
         Duration timeout,
         Consumer<String> out) {
-    private static final Duration END_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
     /** Returns the same processes, for members that wait on purpose before they serve. */
     MemberProcesses waitingLonger(Duration more) {
-        return new MemberProcesses(folder, calls, environment, timeout.plus(more), out);
+        return new MemberProcesses(directory, calls, environment, timeout.plus(more), out);
     }
 
-    /** Starts those that don't run, all at once because they may need each other, and waits until they serve. */
+    /** Starts the stopped members, together because they may need each other, and waits until they serve. */
     void start(List<LocalMember> members, String... ownFlags) throws IOException, InterruptedException {
-        List<String> flags = folder.flags();
+        List<String> flags = directory.flags();
         flags.addAll(List.of(ownFlags));
         List<LocalMember> started = new ArrayList<>();
         for (LocalMember member : members) {
             ClusterCalls.await(
-                    END_TIMEOUT,
+                    EXIT_TIMEOUT,
                     () -> member.process().filter(LocalMember.Running::isDying).isEmpty());
             Optional<LocalMember.Running> process = member.process();
             if (process.isEmpty()) {
                 member.launch(environment, flags);
                 started.add(member);
             } else if (process.get().isFrozen()) {
-                throw new IllegalStateException(member.name() + " is frozen; use resume");
+                throw new IllegalStateException(member.name() + " is frozen; use pharos cluster resume");
             } else {
-                out.accept(member.name() + " runs already: process "
+                out.accept(member.name() + " is already running: process "
                         + process.get().pid());
             }
         }
@@ -49,10 +49,10 @@ record MemberProcesses(
         }
         for (LocalMember member : members) {
             if (!ClusterCalls.await(timeout, () -> allRun(members) && calls.serves(member))) {
-                throw new IllegalStateException(member.name() + " does not serve after " + GoDuration.format(timeout)
-                        + "; it needs a majority of the members. Its log is " + member.log());
+                throw new IllegalStateException(member.name() + " is not serving after " + GoDuration.format(timeout)
+                        + "; a majority of the members must be running. See its log: " + member.log());
             }
-            out.accept(member.name() + " serves: process "
+            out.accept(member.name() + " is serving: process "
                     + member.process().map(LocalMember.Running::pid).orElse(0L) + ", clients " + member.clientUrl());
         }
     }
@@ -61,7 +61,7 @@ record MemberProcesses(
         for (LocalMember member : members) {
             if (!member.isRunning()) {
                 throw new IllegalStateException(
-                        member.name() + " ended; its log is " + member.log() + ", and ends with:\n" + member.logTail());
+                        member.name() + " exited; its log " + member.log() + " ends with:\n" + member.logTail());
             }
         }
         return true;
@@ -69,14 +69,14 @@ record MemberProcesses(
 
     void stop(List<LocalMember> members) throws IOException, InterruptedException {
         // A frozen process handles the signal only when it continues.
-        end(members, " is stopped", "TERM", "CONT");
+        terminate(members, " is stopped", "TERM", "CONT");
     }
 
     void kill(List<LocalMember> members) throws IOException, InterruptedException {
-        end(members, " is dead", "KILL");
+        terminate(members, " is dead", "KILL");
     }
 
-    private void end(List<LocalMember> members, String result, String... signals)
+    private void terminate(List<LocalMember> members, String result, String... signals)
             throws IOException, InterruptedException {
         for (LocalMember member : members) {
             for (String signal : signals) {
@@ -84,9 +84,9 @@ record MemberProcesses(
             }
         }
         for (LocalMember member : members) {
-            if (!ClusterCalls.await(END_TIMEOUT, () -> !member.isRunning())) {
+            if (!ClusterCalls.await(EXIT_TIMEOUT, () -> !member.isRunning())) {
                 throw new IllegalStateException(
-                        member.name() + " does not end; 'pharos cluster kill " + member.name() + "' ends it");
+                        member.name() + " did not stop in time; run 'pharos cluster kill " + member.name() + "'");
             }
             out.accept(member.name() + result);
         }
@@ -95,15 +95,15 @@ record MemberProcesses(
     void signal(List<LocalMember> members, String signal, String result) throws IOException, InterruptedException {
         for (LocalMember member : members) {
             if (!member.signal(signal)) {
-                throw new IllegalStateException(member.name() + " does not run; use start");
+                throw new IllegalStateException(member.name() + " is not running; use pharos cluster start");
             }
             out.accept(member.name() + " " + result);
         }
     }
 
-    /** Restarts them one after the other, so that the cluster goes on. */
+    /** Restarts the members one at a time, so that the cluster stays available. */
     void restart(List<LocalMember> members) throws IOException, InterruptedException {
-        if (folder.members().stream().noneMatch(LocalMember::isRunning)) {
+        if (directory.members().stream().noneMatch(LocalMember::isRunning)) {
             start(members);
             return;
         }

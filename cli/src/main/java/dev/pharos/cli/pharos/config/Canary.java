@@ -25,20 +25,20 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Gives a change to a few instances, and judges how they fare. All that it writes has its lease, so they go back when
- * it is closed, and also if this process dies.
+ * Applies a change to a few instances, and monitors their health. All keys that it writes have its lease, so the
+ * instances revert when it is closed or this process dies.
  */
 final class Canary implements AutoCloseable {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** For an instance with little processor time to answer at all, or to apply a change. */
+    /** How long an instance that is short of CPU time may take to respond, or to apply a change. */
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
     /** After this, a file without volunteers is taken to have no readers. */
     private static final Duration VOLUNTEER_TIMEOUT = ConfigQuestion.VOLUNTEER_TIME.plusSeconds(3);
 
-    /** The change must not go on. */
+    /** The change must not be published. */
     static final class FailedException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -70,7 +70,7 @@ final class Canary implements AutoCloseable {
     }
 
     /**
-     * Returns if the change has done no harm for the whole time.
+     * Returns normally if the canaries stay healthy for the whole time.
      *
      * @param count how many instances are to try each changed file
      */
@@ -84,28 +84,31 @@ final class Canary implements AutoCloseable {
                         lease.id()))
                 .toList()));
         if (chosen.size() < count) {
-            out.accept("Only " + chosen.size() + " healthy instances have answered, so all of those try it.");
+            out.accept("Only " + chosen.size() + " healthy instances responded, so all of them are canaries.");
         }
-        out.accept("Trying it for " + GoDuration.format(time) + " on " + String.join(", ", chosen.values()) + ".");
+        out.accept("Testing the change for " + GoDuration.format(time) + " on " + String.join(", ", chosen.values())
+                + ".");
         askCanaries(Kind.TRY, token);
         try {
-            awaitAll("hasn't applied it", report -> report.state().trial().equals(token));
+            awaitAll(
+                    "did not apply the change in time",
+                    report -> report.state().trial().equals(token));
             reportsOfCanaries().values().stream()
                     .map(ConfigReport::remark)
                     .filter(text -> !text.isEmpty())
                     .distinct()
-                    .forEach(text -> out.accept("Not all of it is tried: " + text + "."));
+                    .forEach(text -> out.accept("Part of the change is not tested: " + text + "."));
             for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() - end < 0; pause()) {
-                requireAlive(judge());
+                requireAlive(checkHealth());
             }
             // A process that hangs keeps its report for a while.
             String confirmation = ConfigMarker.newToken();
             askCanaries(Kind.REPORT, confirmation);
             awaitAll(
-                    "doesn't answer any more",
+                    "stopped responding",
                     report -> report.state().trial().equals(token) && answers(report, confirmation));
         } catch (FailedException failure) {
-            takeBack();
+            revert();
             throw failure;
         }
     }
@@ -121,29 +124,28 @@ final class Canary implements AutoCloseable {
         while (!open.isEmpty()
                 && System.nanoTime() - start < (chosen.isEmpty() ? RESPONSE_TIMEOUT : VOLUNTEER_TIMEOUT).toNanos()) {
             pause();
-            SortedMap<String, ConfigReport> reports = store.reports(store.folder.reports());
-            List<ConfigMarker> done =
-                    open.stream().filter(call -> enlist(call, reports, count)).toList();
+            SortedMap<String, ConfigReport> reports = store.reports(store.keys.reports());
+            List<ConfigMarker> done = open.stream()
+                    .filter(call -> selectCanaries(call, reports, count))
+                    .toList();
             withdraw(done);
             open.removeAll(done);
         }
         withdraw(open);
         if (chosen.isEmpty()) {
-            throw new FailedException(
-                    "no healthy instance that reads these files has answered. An instance needs the grant"
-                            + " readwrite on " + store.folder.reports("APPLICATION")
-                            + "; without instances, leave out --canary");
+            throw new FailedException("no healthy instance that reads these files responded. An instance needs"
+                    + " readwrite permission on " + store.keys.reports("APPLICATION")
+                    + "; if no instances are running, omit --canary");
         }
         List<String> untried =
                 changed.stream().filter(file -> !readers.containsKey(file)).toList();
         if (!untried.isEmpty()) {
-            out.accept(
-                    "No healthy instance has answered for " + String.join(", ", untried) + ", so that is not tried.");
+            out.accept("Not tested, because no healthy reader responded: " + String.join(", ", untried) + ".");
         }
     }
 
-    /** Takes volunteers for a file, first those that are canaries anyway. Returns whether there are enough. */
-    private boolean enlist(ConfigMarker question, Map<String, ConfigReport> reports, int count) {
+    /** Takes volunteers for a file, preferring existing canaries. Returns whether there are enough. */
+    private boolean selectCanaries(ConfigMarker question, Map<String, ConfigReport> reports, int count) {
         reports.entrySet().stream()
                 .filter(each -> each.getValue().answers(question)
                         && each.getValue().illness().isEmpty()
@@ -190,13 +192,13 @@ final class Canary implements AutoCloseable {
         return reports;
     }
 
-    private Map<String, ConfigReport> judge() throws FailedException {
+    private Map<String, ConfigReport> checkHealth() throws FailedException {
         Map<String, ConfigReport> reports = reportsOfCanaries();
         for (Map.Entry<String, ConfigReport> each : reports.entrySet()) {
             ConfigReport report = each.getValue();
             if (report.state().trial().equals(token)
                     && !report.state().rejection().isEmpty()) {
-                throw new FailedException(chosen.get(each.getKey()) + " has refused it: "
+                throw new FailedException(chosen.get(each.getKey()) + " rejected the change: "
                         + report.state().rejection());
             }
             if (!report.illness().isEmpty()) {
@@ -221,39 +223,39 @@ final class Canary implements AutoCloseable {
                 .map(chosen::get);
     }
 
-    private void awaitAll(String complaint, Predicate<ConfigReport> condition)
+    private void awaitAll(String failureReason, Predicate<ConfigReport> condition)
             throws InterruptedException, FailedException {
         for (long end = System.nanoTime() + RESPONSE_TIMEOUT.toNanos(); ; pause()) {
-            Optional<String> late = lagging(judge(), condition);
+            Optional<String> late = lagging(checkHealth(), condition);
             if (late.isEmpty()) {
                 return;
             }
             if (System.nanoTime() - end > 0) {
-                throw new FailedException(late.get() + " " + complaint);
+                throw new FailedException(late.get() + " " + failureReason);
             }
         }
     }
 
-    /** Ends the trial, and says whether that has cured the canaries. */
-    private void takeBack() throws InterruptedException {
+    /** Ends the trial, and reports whether the canaries are healthy again. */
+    private void revert() throws InterruptedException {
         withdraw(readers.keySet().stream()
                 .map(file -> new ConfigMarker(file, ConfigMarker.Kind.ASK, token))
                 .toList());
         String call = ConfigMarker.newToken();
         askCanaries(Kind.REPORT, call);
-        Predicate<ConfigReport> isBack = report -> answers(report, call)
+        Predicate<ConfigReport> isReverted = report -> answers(report, call)
                 && report.state().trial().isEmpty()
                 && report.illness().isEmpty();
         long end = System.nanoTime() + RESPONSE_TIMEOUT.toNanos();
-        Optional<String> late = lagging(reportsOfCanaries(), isBack);
+        Optional<String> late = lagging(reportsOfCanaries(), isReverted);
         while (late.isPresent() && System.nanoTime() - end < 0) {
-            // Also after a signal.
+            // Keeps waiting even after a signal.
             Thread.sleep(POLL_INTERVAL.toMillis());
-            late = lagging(reportsOfCanaries(), isBack);
+            late = lagging(reportsOfCanaries(), isReverted);
         }
         out.accept(
-                late.map(name -> "Took it back, but " + name + " has not confirmed that it is healthy; look after it.")
-                        .orElse("Took it back; the canaries have their former configuration, and are healthy."));
+                late.map(name -> "Reverted the change, but " + name + " has not reported healthy; check that instance.")
+                        .orElse("Reverted the change; the canaries are healthy with their previous configuration."));
     }
 
     private void pause() throws InterruptedException, FailedException {
@@ -261,7 +263,7 @@ final class Canary implements AutoCloseable {
             throw new FailedException("the command was interrupted");
         }
         if (lease.lost().isDone()) {
-            throw new FailedException("the command has lost its connection to the cluster for too long");
+            throw new FailedException("the command was disconnected from the cluster for too long");
         }
     }
 

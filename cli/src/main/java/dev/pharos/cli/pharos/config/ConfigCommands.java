@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
 /** The commands of {@code pharos config}. */
 public final class ConfigCommands {
     public static final String SUMMARY = """
-            Publishes shared configuration as versions, shows who runs which, and takes changes back.
-            The file orders.yml of a directory is the key config/orders.yml. See docs/use/configuration.md.""";
+            Publishes versions of shared configuration, shows which version each instance runs, and reverts changes.
+            A local file orders.yml is stored in the key config/orders.yml. See docs/use/configuration.md.""";
 
     /** The flags of all commands. */
     public static final List<Flag> FLAGS = Stream.concat(
@@ -63,16 +63,16 @@ public final class ConfigCommands {
             .toList();
 
     private static final Flag ALL =
-            Flag.bool("all", "take all files and keys, not only those in YAML, JSON and properties");
-    private static final Flag NO_DELETE = Flag.bool("no-delete", "keep the cluster's files that the directory lacks");
+            Flag.bool("all", "include all files and keys, not only YAML, JSON and properties files");
+    private static final Flag NO_DELETE = Flag.bool("no-delete", "keep published files that DIR does not have");
     private static final List<Flag> PUBLISHING = List.of(
-            Flag.string("message", "", "why the change is made").withShorthand('m'),
-            Flag.string("author", "", "who makes it; by default the user of the cluster, or of this machine"),
+            Flag.string("message", "", "reason for the change").withShorthand('m'),
+            Flag.string("author", "", "author of the change (default: the cluster user, or else the local user)"),
             Flag.integer(
                     "canary",
                     "0",
-                    "first give each changed file to this many instances, and go on only if they stay healthy"),
-            Flag.duration("canary-time", "30s", "for how long they must stay healthy"),
+                    "test each changed file on this many instances, and publish only if they stay healthy"),
+            Flag.duration("canary-time", "30s", "how long the canary instances must stay healthy"),
             Confirmation.DRY_RUN,
             Confirmation.YES);
 
@@ -80,19 +80,19 @@ public final class ConfigCommands {
             "push",
             "DIR|FILE",
             """
-            Checks files, shows the difference, asks, and publishes them as one version
-            It takes the files in YAML, JSON and properties, and deletes those that DIR lacks. Single keys such as
-            config/orders/shipping/days stay. A pipeline runs it with --check for each proposal, and with --yes after
-            the merge.""",
+            Validates files, shows the diff, asks for confirmation, and publishes the files as one version
+            Includes YAML, JSON and properties files, and deletes published files that are missing from DIR.
+            Single-property keys such as config/orders/shipping/days are kept. In a CI pipeline, use --check for each
+            pull request, and --yes after the merge.""",
             publishing(
                     ALL,
                     NO_DELETE,
-                    Flag.bool("check", "only check the files, and show the difference if endpoints are set")));
+                    Flag.bool("check", "only validate the files, and show the diff if endpoints are set")));
 
     private static final CommandSyntax PULL = new CommandSyntax(
             "pull",
             "DIR [VERSION]",
-            "Writes the files into a directory; it asks before it overwrites one",
+            "Writes the published files to a directory; asks before overwriting local changes",
             ALL,
             Confirmation.YES);
 
@@ -100,35 +100,35 @@ public final class ConfigCommands {
             "diff",
             "DIR | VERSION [VERSION]",
             """
-            Shows what a push of DIR would change, or what has changed since a version, or between two
+            Shows what a push of DIR would change, what has changed since a version, or how two versions differ
             Write ./7 for a directory whose name is a number.""",
             ALL,
             NO_DELETE,
-            Flag.bool("exit-code", "exit with 1 if there is a difference"));
+            Flag.bool("exit-code", "exit with status 1 if there is a difference"));
 
     private static final CommandSyntax HISTORY = new CommandSyntax("history", "[NAME]", """
-            Lists the last 50 versions, or those that changed files whose names begin with NAME
-            They are kept apart from compaction.""");
+            Lists the last 50 versions, or only the versions that changed files whose names begin with NAME
+            Compaction does not remove versions.""");
 
     private static final CommandSyntax ROLLBACK = new CommandSyntax(
             "rollback",
             "[VERSION]",
             """
-            Reverts one version; it shows the difference, and asks
-            Only the files that VERSION changed get their previous content. Without VERSION, it reverts the newest
+            Reverts one version, after showing the diff and asking for confirmation
+            Only the files that VERSION changed get their previous content. Without VERSION, reverts the newest
             change, which must be a push.""",
             publishing(
                     Flag.string("application", "", "only change the files and keys of this application"),
-                    Flag.string("to", "", "go back to this version, and so revert all later ones")));
+                    Flag.string("to", "", "return to this version, which reverts all later versions")));
 
     private static final CommandSyntax STATUS = new CommandSyntax(
             "status",
             "APPLICATION",
             """
-            Asks the instances which version they run, and which change they have refused and why
-            A name that several applications read, such as "application", asks all of them. The exit status is 1 if
-            an instance has refused a change or does not answer.""",
-            Flag.duration("wait", "2s", "how long to wait for answers; five times as long for registered instances"));
+            Shows which version each instance runs, and which change it has rejected and why
+            A name that several applications read, such as "application", queries all of them. The exit status is 1 if
+            an instance has rejected a change or does not respond.""",
+            Flag.duration("wait", "2s", "time to wait for responses; up to 5 times as long for registered instances"));
 
     private static final int SHOWN_KEYS = 3;
 
@@ -179,7 +179,7 @@ public final class ConfigCommands {
     private LocalFiles directory() {
         return new LocalFiles(
                 RawProcessArguments.path(command.positional().get(0)),
-                store.folder,
+                store.keys,
                 command.arguments().isTrue(ALL.name()));
     }
 
@@ -188,15 +188,15 @@ public final class ConfigCommands {
         SortedMap<String, Bytes> local = directory.read();
         if (local.isEmpty()) {
             throw new IllegalStateException(arguments.get(0) + " has no files that end in "
-                    + String.join(", ", ConfigFormat.extensions().toList()) + "; --all takes others, too");
+                    + String.join(", ", ConfigFormat.extensions().toList()) + "; add --all to include other files");
         }
         check(local);
         boolean isCheck = command.arguments().isTrue("check");
         if (isCheck) {
-            say("All " + local.size() + " files are valid.");
+            report("All " + local.size() + " files are valid.");
             if (!command.arguments().isSet("endpoints")
                     && !command.processContext().environment().containsKey("ETCDCTL_ENDPOINTS")) {
-                cluster.print(() -> "To see the difference to a cluster, name it with --endpoints.\n", JsonObject::new);
+                cluster.print(() -> "To compare the files with a cluster, add --endpoints.\n", JsonObject::new);
                 return;
             }
         }
@@ -212,7 +212,7 @@ public final class ConfigCommands {
             } catch (InvalidConfigException invalid) {
                 problems.add("  "
                         + TerminalText.line(String.valueOf(invalid.getMessage())
-                                .substring(store.folder.prefix().length())));
+                                .substring(store.keys.prefix().length())));
             }
         });
         if (!problems.isEmpty()) {
@@ -229,17 +229,17 @@ public final class ConfigCommands {
         target.putAll(local);
         List<String> singles = target.keySet().stream()
                 .filter(key -> !directory.covers(key)
-                        && key.indexOf('/', store.folder.prefix().length()) > 0)
+                        && key.indexOf('/', store.keys.prefix().length()) > 0)
                 .toList();
         if (!singles.isEmpty()) {
-            say("These single keys stay, and override the files: " + abbreviate(singles) + ".");
+            report("These single-property keys are kept, and override the files: " + abbreviate(singles) + ".");
         }
         return target;
     }
 
     private void rollback(List<String> arguments) throws InterruptedException {
         if (command.arguments().isSet("to") && !arguments.isEmpty()) {
-            throw ExitException.badArguments("give either the version to revert, or --to");
+            throw ExitException.badArguments("specify either the version to revert or --to, not both");
         }
         ConfigState state = store.read();
         Rollback rollback = new Rollback(
@@ -277,7 +277,7 @@ public final class ConfigCommands {
 
     private static long number(String text) {
         if (!text.matches("\\d{1,18}")) {
-            throw ExitException.badArguments("a version is a number from pharos config history, not " + text);
+            throw ExitException.badArguments("a version must be a number from pharos config history, not " + text);
         }
         return Long.parseLong(text);
     }
@@ -292,7 +292,7 @@ public final class ConfigCommands {
         JsonObject json = diff.toJson();
         if (!CommonFlags.isJsonOutput(command.arguments())
                 || !command.arguments().isTrue(Confirmation.YES.name())) {
-            say(diff.text().stripTrailing());
+            report(diff.text().stripTrailing());
         }
         boolean isDry = isCheck || command.arguments().isTrue(Confirmation.DRY_RUN.name());
         if (!isDry) {
@@ -302,20 +302,23 @@ public final class ConfigCommands {
             cluster.print(() -> "Nothing was published.\n", () -> json);
             return;
         }
-        Confirmation.require(command, diff.keys().isEmpty() ? "Keep the present files as a version?" : "Publish this?");
+        Confirmation.require(
+                command,
+                diff.keys().isEmpty() ? "Record the current files as a new version?" : "Publish these changes?");
 
         long version = canaries == 0 || diff.keys().isEmpty()
                 ? store.publish(state.files(), target, origin(message))
                 : publishInSteps(diff, target, (int) canaries, message);
         json.addProperty("version", version);
         cluster.print(
-                () -> "Published version " + version + ". To see it arrive: pharos config status APPLICATION\n",
+                () -> "Published version " + version
+                        + ". To follow the rollout, run: pharos config status APPLICATION\n",
                 () -> json);
     }
 
     private long publishInSteps(ConfigDiff diff, SortedMap<String, Bytes> target, int count, String message)
             throws InterruptedException {
-        try (Canary canary = new Canary(store, command.signals(), line -> say(TerminalText.line(line)))) {
+        try (Canary canary = new Canary(store, command.signals(), line -> report(TerminalText.line(line)))) {
             canary.run(diff.keys(), target, count, command.arguments().duration("canary-time"));
             return store.publish(diff.before(), target, origin(message));
         } catch (Canary.FailedException failure) {
@@ -337,8 +340,8 @@ public final class ConfigCommands {
                 author, message, Instant.now().truncatedTo(ChronoUnit.SECONDS), ConfigMarker.newToken());
     }
 
-    /** Prints a line for people, beside the JSON for programs. */
-    private void say(String text) {
+    /** Prints a message for the user. With JSON output, it goes to standard error. */
+    private void report(String text) {
         (CommonFlags.isJsonOutput(command.arguments()) ? command.err() : command.out())
                 .print(ByteText.ofUnicode(text + "\n"))
                 .flush();
@@ -358,7 +361,7 @@ public final class ConfigCommands {
                 .toList();
         if (!overwritten.isEmpty()) {
             Confirmation.require(
-                    command, ByteText.ofUnicode("Overwrite the local changes of " + abbreviate(overwritten) + "?"));
+                    command, ByteText.ofUnicode("Overwrite the local changes to " + abbreviate(overwritten) + "?"));
         }
         for (Map.Entry<String, Bytes> file : files.entrySet()) {
             if (!Objects.equals(file.getValue(), local.get(file.getKey()))) {
@@ -367,12 +370,12 @@ public final class ConfigCommands {
         }
         List<String> leftOut = ConfigVersion.differences(all, files);
         if (!leftOut.isEmpty()) {
-            say("Left out " + abbreviate(leftOut)
-                    + (directory.isAll() ? ", which can't be files." : "; --all takes single keys, too."));
+            report("Skipped " + abbreviate(leftOut)
+                    + (directory.isAll() ? " (not valid as file names)." : "; add --all to include them."));
         }
         local.keySet().removeAll(files.keySet());
         if (!local.isEmpty()) {
-            say("Only the directory has " + abbreviate(List.copyOf(local.keySet())) + ".");
+            report("These files exist only in the directory: " + abbreviate(List.copyOf(local.keySet())) + ".");
         }
         JsonObject json = new JsonObject();
         json.addProperty("files", files.size());
@@ -384,7 +387,7 @@ public final class ConfigCommands {
                         ", ",
                         keys.stream()
                                 .limit(SHOWN_KEYS)
-                                .map(key -> key.replaceFirst(Pattern.quote(store.folder.prefix()), ""))
+                                .map(key -> key.replaceFirst(Pattern.quote(store.keys.prefix()), ""))
                                 .toList()))
                 + (keys.size() > SHOWN_KEYS ? " and " + (keys.size() - SHOWN_KEYS) + " more" : "");
     }
@@ -404,7 +407,7 @@ public final class ConfigCommands {
     }
 
     private void history(List<String> arguments) {
-        String prefix = store.folder.prefix() + String.join("", arguments);
+        String prefix = store.keys.prefix() + String.join("", arguments);
         ConfigState state = store.read();
         AlignedColumns table = AlignedColumns.withHead("VERSION", "TIME", "AUTHOR", "FILES", "MESSAGE");
         List<String> direct = state.unrecorded().stream()
@@ -440,7 +443,7 @@ public final class ConfigCommands {
         json.add("writtenDirectly", array(direct));
         cluster.print(
                 () -> rows.isEmpty() && direct.isEmpty()
-                        ? "There are no versions of " + prefix + "; publish one with: pharos config push DIR\n"
+                        ? "There are no versions of " + prefix + "; to publish a version, run: pharos config push DIR\n"
                         : table.toString(),
                 () -> json);
     }
@@ -452,16 +455,16 @@ public final class ConfigCommands {
     }
 
     /**
-     * A directory that stands for a folder of configuration. Hidden files, such as those of Git, never count.
+     * A directory that mirrors a configuration prefix. Hidden files, such as those of Git, never count.
      *
      * @param isAll whether all other files count, or only those in YAML, JSON and properties
      */
-    private record LocalFiles(Path directory, ConfigKeys folder, boolean isAll) {
+    private record LocalFiles(Path directory, ConfigKeys keys, boolean isAll) {
         private static final int MAX_DEPTH = 50;
 
         /** Returns whether a key is one that the directory can have. */
         boolean covers(String key) {
-            String name = "/" + key.substring(folder.prefix().length());
+            String name = "/" + key.substring(keys.prefix().length());
             return (isAll || ConfigFormat.of(key).isPresent())
                     && !name.contains("/.")
                     && !name.contains("//")
@@ -469,7 +472,7 @@ public final class ConfigCommands {
                     && !name.matches("(?s).*[\\\\\\p{Cntrl}].*");
         }
 
-        /** Returns the contents by their keys. One that is too large is cut off after a byte too many. */
+        /** Returns the contents by their keys. An oversized file is truncated to one byte above the limit. */
         SortedMap<String, Bytes> read() throws IOException {
             SortedMap<String, Bytes> files = new TreeMap<>();
             Files.walkFileTree(directory, Set.of(FileVisitOption.FOLLOW_LINKS), MAX_DEPTH, new SimpleFileVisitor<>() {
@@ -483,13 +486,13 @@ public final class ConfigCommands {
 
                 @Override
                 public FileVisitResult visitFile(Path path, BasicFileAttributes attributes) throws IOException {
-                    StringJoiner key = new StringJoiner("/", folder.prefix(), "");
+                    StringJoiner key = new StringJoiner("/", keys.prefix(), "");
                     (path.equals(directory) ? path.getFileName() : directory.relativize(path))
                             .forEach(part -> key.add(part.toString()));
                     if (covers(key.toString()) && !attributes.isOther()) {
-                        // A pipeline would print whatever file of its machine a proposal links to.
+                        // Otherwise a pull request could link to any file of the CI machine and have it printed.
                         if (!isOwn(path)) {
-                            throw new IllegalStateException(path + " is a link that leads out of " + directory
+                            throw new IllegalStateException(path + " is a symbolic link that leads out of " + directory
                                     + ", or to a hidden file; copy the file instead");
                         }
                         try (InputStream in = Files.newInputStream(path)) {
@@ -511,13 +514,13 @@ public final class ConfigCommands {
 
         /** Writes the file of a key that it {@link #covers}. */
         void write(String key, Bytes content) throws IOException {
-            Path file = directory.resolve(key.substring(folder.prefix().length()));
+            Path file = directory.resolve(key.substring(keys.prefix().length()));
             Files.createDirectories(file.resolveSibling("."));
             DurableFiles.replace(file, out -> out.write(content.toByteArray()));
         }
     }
 
-    /** The difference between two states of a folder. */
+    /** The difference between two states of the configuration. */
     private record ConfigDiff(Map<String, Bytes> before, Map<String, Bytes> after) {
         private static final int CONTEXT_LINES = 3;
         private static final int MAX_LINES = 4000;
@@ -553,9 +556,7 @@ public final class ConfigCommands {
             for (String key : keys()) {
                 String hunks = unified(key);
                 text.append("=== " + TerminalText.line(key) + " (" + action(key)
-                                + (hunks.isEmpty() && action(key).equals("changed")
-                                        ? ", only in the ends of lines"
-                                        : "")
+                                + (hunks.isEmpty() && action(key).equals("changed") ? ", line endings only" : "")
                                 + ")\n")
                         .append(hunks);
             }

@@ -26,29 +26,29 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Reads and changes a folder of configuration in a cluster. */
+/** Reads and changes the configuration under one prefix in a cluster. */
 final class ConfigStore {
-    /** A commit also fails if somebody asks for the status at that moment. */
+    /** A commit also fails if another client queries the status at that moment. */
     private static final int MAX_ATTEMPTS = 10;
 
     final ServicesContext cluster;
-    final ConfigKeys folder;
+    final ConfigKeys keys;
     private final Kv kv;
 
-    ConfigStore(ServicesContext cluster, ConfigKeys folder) {
+    ConfigStore(ServicesContext cluster, ConfigKeys keys) {
         this.cluster = cluster;
-        this.folder = folder;
+        this.keys = keys;
         this.kv = cluster.client().kv().withTimeout(cluster.timeout());
     }
 
     ConfigState read() {
-        long revision = kv.get(Get.prefix(folder.prefix()).countOnly()).revision();
+        long revision = kv.get(Get.prefix(keys.prefix()).countOnly()).revision();
         return new ConfigState(
-                folder,
+                keys,
                 revision,
-                scan(Get.prefix(folder.prefix()).atRevision(revision)),
-                scan(Get.prefix(folder.versions()).atRevision(revision)),
-                scan(Get.prefix(folder.contents()).atRevision(revision).keysOnly())
+                scan(Get.prefix(keys.prefix()).atRevision(revision)),
+                scan(Get.prefix(keys.versions()).atRevision(revision)),
+                scan(Get.prefix(keys.contents()).atRevision(revision).keysOnly())
                         .keySet());
     }
 
@@ -72,15 +72,15 @@ final class ConfigStore {
                 .forEach((key, entry) -> ConfigReport.parse(entry.value())
                         .filter(report -> ConfigMarker.isToken(key.substring(key.lastIndexOf('/') + 1)))
                         .ifPresent(report ->
-                                reports.put(key.substring(folder.reports().length()), report)));
+                                reports.put(key.substring(keys.reports().length()), report)));
         return reports;
     }
 
     Optional<ConfigReport> report(String id) {
-        return kv.get(folder.reports() + id).flatMap(pair -> ConfigReport.parse(pair.value()));
+        return kv.get(keys.reports() + id).flatMap(pair -> ConfigReport.parse(pair.value()));
     }
 
-    /** Returns how many instances of a service are registered; 0 if the user may not know. */
+    /** Returns how many instances of a service are registered; 0 if the user lacks permission. */
     long registered(String service) {
         try {
             return kv
@@ -114,7 +114,7 @@ final class ConfigStore {
     /**
      * Publishes files as a new version, and returns its number.
      *
-     * @param shown the files that the user has seen the difference to
+     * @param shown the files against which the user has reviewed the diff
      */
     long publish(Map<String, Bytes> shown, SortedMap<String, Bytes> target, ConfigVersion.Origin origin)
             throws InterruptedException {
@@ -144,9 +144,9 @@ final class ConfigStore {
                 return own.get().number();
             }
             if (!state.files().equals(shown)) {
-                throw ExitException.error(ByteText.ofUnicode("somebody has changed "
+                throw ExitException.error(ByteText.ofUnicode("another client changed "
                         + String.join(", ", ConfigVersion.differences(shown, state.files()))
-                        + " meanwhile, so nothing was published; run the command again to see the new difference"));
+                        + " concurrently, so nothing was published; run the command again to see the new diff"));
             }
             if (attempt < MAX_ATTEMPTS && state.completion().isEmpty()) {
                 isUnsure |= !advance(state.plan(target, origin));
@@ -154,11 +154,12 @@ final class ConfigStore {
         }
         throw ExitException.error(
                 isUnsure
-                        ? "the cluster has not confirmed the change; see whether it is in pharos config history"
-                        : "others write to the folder all the time, so nothing was published; try again");
+                        ? "the cluster did not confirm the change; to see whether it was published,"
+                                + " run: pharos config history"
+                        : "other clients keep changing the configuration, so nothing was published; try again");
     }
 
-    /** Takes the next step of a plan. Returns false if its outcome is unknown; the next read tells. */
+    /** Takes the next step of a plan. Returns false if its outcome is unknown; the next read reveals the outcome. */
     private boolean advance(ConfigState.Plan plan) throws InterruptedException {
         try {
             run(plan.preparations().isEmpty() ? List.of(plan.commit()) : plan.preparations());

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Works out the files that {@code pharos config rollback} publishes.
+ * Computes the files that {@code pharos config rollback} publishes.
  *
  * @param application if present, only the files and keys of this application change
  */
@@ -48,13 +48,14 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
         return push.get().number();
     }
 
-    /** The application also reads the shared files, so a newer change of those may be the one that hurts it. */
+    /** The application also reads the shared files, so a newer change of those may be the faulty change. */
     private void requireNoNewerSharedChange(String name, long push) {
         Rollback shared = new Rollback(store, state, Optional.of(ConfigKeys.SHARED_APPLICATION));
         List<String> direct = shared.selected(state.unrecorded());
         if (!direct.isEmpty()) {
             throw rejection("the newest change is a direct write to " + String.join(", ", direct)
-                    + ", which all applications read. See pharos undo for that, or revert the last push with: "
+                    + ", which all applications read. Revert that write with pharos undo,"
+                    + " or revert the last push with: "
                     + command(Long.toString(push)));
         }
         for (ConfigVersion newer :
@@ -110,9 +111,8 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
 
     private List<String> selected(Collection<String> keys) {
         return keys.stream()
-                .filter(key -> application
-                        .map(name -> store.folder.belongsTo(key, name))
-                        .orElse(true))
+                .filter(key ->
+                        application.map(name -> store.keys.belongsTo(key, name)).orElse(true))
                 .toList();
     }
 
@@ -121,9 +121,9 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
                 + application
                         .map(name -> " --application " + TerminalText.shellWord(name))
                         .orElse("")
-                + (store.folder.equals(ConfigKeys.DEFAULT)
+                + (store.keys.equals(ConfigKeys.DEFAULT)
                         ? ""
-                        : " --folder " + TerminalText.shellWord(store.folder.prefix()));
+                        : " --folder " + TerminalText.shellWord(store.keys.prefix()));
     }
 
     private static ExitException rejection(String reason) {

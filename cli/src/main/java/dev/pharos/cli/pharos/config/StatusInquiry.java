@@ -26,7 +26,7 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
         if (command.arguments().duration("wait").isNegative()) {
             throw ExitException.badArguments("--wait must not be negative");
         }
-        ConfigMarker question = store.folder.question(name, ConfigMarker.newToken());
+        ConfigMarker question = store.keys.question(name, ConfigMarker.newToken());
         long registered = store.registered(name);
         SortedMap<String, ConfigReport> reports;
         try (KeepAliveLease lease = store.cluster
@@ -38,9 +38,9 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
                     question.key(), new ConfigQuestion(ConfigQuestion.Kind.REPORT, List.of()).encode(), lease.id()))));
             int round = 0;
             do {
-                // Nobody knows how many there are who don't register.
+                // The number of unregistered instances is unknown, so always wait for the whole time.
                 Thread.sleep(command.arguments().duration("wait").toMillis());
-                reports = store.reports(store.folder.reports());
+                reports = store.reports(store.keys.reports());
                 reports.values().removeIf(report -> !report.answers(question));
             } while (reports.size() < registered && ++round < MAX_ROUNDS);
         }
@@ -50,15 +50,15 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
                 .count();
         if (rejections > 0) {
             throw ExitException.error(
-                    rejections + " of " + reports.size() + " instances have refused the newest configuration;"
+                    rejections + " of " + reports.size() + " instances rejected the newest configuration;"
                             + " correct it, or revert it with pharos config rollback");
         }
         if (reports.isEmpty() || reports.size() < registered) {
-            throw ExitException.error(ByteText.ofUnicode(
-                    reports.size() + " instances that read " + name + " have answered, and " + registered
+            throw ExitException.error(
+                    ByteText.ofUnicode(reports.size() + " instances that read " + name + " responded, and " + registered
                             + " are registered. Check the name."
-                            + " If the cluster has users, check that the instances may write "
-                            + store.folder.reports(name)));
+                            + " If authentication is enabled, check that the instances may write to "
+                            + store.keys.reports(name)));
         }
     }
 
@@ -95,10 +95,10 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
 
         store.cluster.print(
                 () -> (reports.isEmpty() ? "" : table.toString())
-                        + (newest == 0 ? "Nothing was pushed yet." : "The newest version is " + newest + ".")
+                        + (newest == 0 ? "No version has been published yet." : "The newest version is " + newest + ".")
                         + (state.unrecorded().isEmpty() || newest == 0
                                 ? "\n"
-                                : " Keys were written directly after it, which + marks.\n"),
+                                : " A + marks keys that were written directly after that version.\n"),
                 () -> json);
     }
 

@@ -48,10 +48,10 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
                 diagnosis.add(
                         "agent-unhealthy",
                         true,
-                        "The cluster doesn't answer the agent, or refuses it",
+                        "The cluster does not respond to the agent, or rejects its requests",
                         health.body().strip(),
                         new Remedy(
-                                "Check its --endpoints and the grants of its user, then the cluster:",
+                                "Check the agent's --endpoints and its user's permissions, then check the cluster:",
                                 "pharos doctor"));
             }
             String metrics = get(http, "/metrics").body();
@@ -62,19 +62,21 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
             diagnosis.add(
                     "agent-unreachable",
                     true,
-                    "No agent answers at " + address,
+                    "No agent responds at " + address,
                     describe(failure),
-                    new Remedy("Give its --http-addr, or start it:", "systemctl start pharos-agent"));
+                    new Remedy(
+                            "Pass the agent's --http-addr as --agent, or start the agent:",
+                            "systemctl start pharos-agent"));
         }
     }
 
     private static String describe(Exception failure) {
         if (failure instanceof ConnectException) {
-            return "nothing listens there";
+            return "nothing is listening at this address";
         }
         return failure instanceof IOException
                 ? failure.toString()
-                : "it isn't the agent's --http-addr, which is " + DEFAULT_ADDRESS + " by default";
+                : "this address is not an agent's --http-addr, which is " + DEFAULT_ADDRESS + " by default";
     }
 
     private HttpResponse<String> get(HttpClient http, String path) throws IOException, InterruptedException {
@@ -85,11 +87,11 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
     private void check(JsonObject service) {
         String name = ConsolePages.text(service, "definition");
         String state = ConsolePages.text(service, "state");
-        Remedy log = new Remedy("The agent keeps trying. Its log has more:", "journalctl -u pharos-agent");
+        Remedy log = new Remedy("The agent keeps retrying. See its log for details:", "journalctl -u pharos-agent");
         if (service.has("problem")) {
             String problem = ConsolePages.text(service, "problem");
             Remedy grant = new Remedy(
-                    "Let a role of the agent's user write the keys of the service:",
+                    "Grant a role of the agent's user permission to write the keys of the service:",
                     "etcdctl role grant-permission ROLE readwrite discovery/SERVICE/ --prefix");
             diagnosis.add(
                     "definition-problem",
@@ -101,9 +103,9 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
             diagnosis.add(
                     "check-failing",
                     false,
-                    "The health check of " + name + " fails, so it gets no calls",
+                    "The health check of " + name + " is failing, so the instance receives no calls",
                     "",
-                    new Remedy("Start or mend its program. The agent's log says what the check got:", log.command()));
+                    new Remedy("Start or fix the application. The agent's log has the check's result:", log.command()));
         }
     }
 
@@ -115,9 +117,9 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
                 .forEach(link -> diagnosis.add(
                         "link-stale",
                         false,
-                        "The copy of " + link.group(1) + " from the site " + link.group(2) + " is " + link.group(3),
+                        "The copy of " + link.group(1) + " from site " + link.group(2) + " is " + link.group(3),
                         "",
-                        new Remedy("Check that the agents with --import reach the other site:", "pharos sites list")));
+                        new Remedy("Check that agents with --import can reach the other site:", "pharos sites list")));
     }
 
     private void checkMemory(String metrics) {
@@ -140,9 +142,10 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
                         "service-truncated",
                         false,
                         "The agent ignores some instances of the service " + service.group(1),
-                        "Its records exceed its share of the agent's memory.",
+                        "The records of the service exceed its share of the agent's memory.",
                         new Remedy(
-                                "Register fewer or smaller instances, or give the agent a larger heap. To list them:",
+                                "Register fewer or smaller instances, or give the agent a larger heap."
+                                        + " To list the instances:",
                                 "pharos services list " + service.group(1).replaceAll("[^\\w.-]", "?"))));
     }
 }

@@ -12,7 +12,7 @@ final class ByteSizes {
 
     private ByteSizes() {}
 
-    /** @throws ArithmeticException if the text is no size */
+    /** @throws ArithmeticException if the string is not a size */
     static long parse(String text) {
         Matcher size = SIZE.matcher(text);
         if (!size.matches()) {
@@ -24,7 +24,7 @@ final class ByteSizes {
         return new BigDecimal(size.group(1)).multiply(unit).toBigInteger().longValueExact();
     }
 
-    /** Has no blank, so that scripts can split a table. */
+    /** The result has no spaces, so that scripts can split a table. */
     static String format(long bytes) {
         int power = Math.min(UNITS.length(), (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes | 1)) / 10);
         return power == 0

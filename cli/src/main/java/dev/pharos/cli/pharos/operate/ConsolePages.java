@@ -44,13 +44,13 @@ public record ConsolePages(Client client, Duration callTimeout) {
                                     .getJson())
                     .getAsJsonObject();
             if (data.has("needsRoot")) {
-                throw ExitException.error("this needs a user with the role root, because it shows all users and keys");
+                throw ExitException.error("this command requires the role root, because it shows all users and keys");
             }
             return data;
         } catch (CallFailedException failure) {
             if (failure.code() == Status.Code.UNIMPLEMENTED) {
-                throw ExitException.error("the server is etcd, an agent or a proxy, which can't answer this;"
-                        + " name only members of Pharos in --endpoints");
+                throw ExitException.error("the server is etcd, an agent or a proxy,"
+                        + " which does not support this command; list only Pharos members in --endpoints");
             }
             throw failure.code() == Status.Code.INVALID_ARGUMENT
                             && failure.error().isEmpty()

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
 
     private static final Remedy REPLACE = new Remedy(
-            "Keep a copy of the directory. If other members run, see “Replace a dead member” in"
-                    + " docs/operate/operations.md; only if there is none, see recovery.md there. To find out:",
+            "Keep a copy of the directory. If other members are running, see “Replace a dead member” in"
+                    + " docs/operate/operations.md. Otherwise, see docs/operate/recovery.md. To list the members:",
             "etcdctl member list -w table");
 
     void run(ProgressLine progress) {
@@ -36,7 +36,7 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
         if (!Files.isDirectory(member) || !Files.isReadable(member)) {
             throw ExitException.badArguments(
                     ByteText.ofUnicode(dir.root() + " has no directory \"member\" that this user can read;"
-                            + " give the --data-dir of a member, as the user that runs it"));
+                            + " specify a member's --data-dir, and run the command as the member's user"));
         }
         Backend.loadNativeLibrary();
         DiskLock lock = dir.hasMember() ? lock(member) : () -> {};
@@ -47,11 +47,11 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
             diagnosis.add(
                     "data-damaged",
                     true,
-                    "The member can't trust its files",
+                    "The member's files are damaged",
                     String.valueOf(damage.getMessage()),
                     REPLACE);
         } catch (IOException | UncheckedIOException unreadable) {
-            throw new IllegalStateException("can't read " + dir.root() + ": " + unreadable, unreadable);
+            throw new IllegalStateException("cannot read " + dir.root() + ": " + unreadable, unreadable);
         } finally {
             lock.close();
         }
@@ -62,7 +62,7 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
             return FileSystemDisk.at(member).lock();
         } catch (StorageException locked) {
             throw new IllegalStateException(
-                    locked.getMessage() + "; to check a member that runs, use pharos doctor --endpoints URL", locked);
+                    locked.getMessage() + "; to check a running member, use pharos doctor --endpoints URL", locked);
         }
     }
 
@@ -72,26 +72,26 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
             diagnosis.add(
                     "log-missing",
                     true,
-                    "The log wasn't found",
+                    "The WAL was not found",
                     broken.reason(),
                     new Remedy(
-                            "Give the same --wal-dir as the member has. Only if its log is lost: " + REPLACE.step(),
+                            "Specify the member's --wal-dir. If the WAL is really lost: " + REPLACE.step(),
                             REPLACE.command()));
         } else if (content instanceof DataDirContent.Broken broken) {
-            diagnosis.add("data-damaged", true, "The member can't start", broken.reason(), REPLACE);
+            diagnosis.add("data-damaged", true, "The member cannot start", broken.reason(), REPLACE);
         } else if (content instanceof DataDirContent.OfEtcd) {
-            diagnosis.skipped.add("the data: it is etcd's, and a member takes it over when it starts");
+            diagnosis.skipped.add("the data: etcd wrote it, and Pharos imports it when the member starts");
         } else if (content instanceof DataDirContent.Ours) {
-            progress.show("reading the log");
+            progress.show("reading the WAL");
             LogContent log = dir.readLog();
-            diagnosis.checked.add("the log");
+            diagnosis.checked.add("the WAL");
             progress.show("reading the store");
             Backend.readVerified(dir.store(), rows -> {
                 checkStore(new AppliedStateReader(rows), log);
                 return true;
             });
         } else {
-            diagnosis.skipped.add("the data: the directory is empty, or has a backup that no member has started on");
+            diagnosis.skipped.add("the data: the directory is empty, or was restored and has not been used yet");
         }
     }
 
@@ -104,8 +104,8 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
             diagnosis.add(
                     "data-damaged",
                     true,
-                    "The store and the log don't fit together",
-                    "the store is at entry " + applied + ", and the log goes from "
+                    "The store and the WAL are inconsistent",
+                    "the store is at entry " + applied + ", but the WAL covers entries "
                             + log.snapshot().at().index() + " to " + log.last().index()
                             + "; one of them may come from an older copy",
                     REPLACE);
@@ -115,8 +115,8 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
             diagnosis.add(
                     isFull ? "alarm-nospace" : "alarm-corrupt",
                     true,
-                    "The cluster had the alarm " + alarm.kind() + " when this store was last written",
-                    "member " + Long.toHexString(alarm.member()) + (isFull ? " was full" : " had other data"),
+                    "The " + alarm.kind() + " alarm was active when this store was last written",
+                    "member " + Long.toHexString(alarm.member()) + (isFull ? " was full" : " had inconsistent data"),
                     new Remedy("Start the member, and check the cluster:", "pharos doctor"));
         }
     }
@@ -137,9 +137,11 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
             diagnosis.add(
                     "data-readable",
                     false,
-                    "Other users of this machine may enter " + member,
+                    "Other users of this machine can access " + member,
                     "its permissions are " + permissions,
-                    new Remedy("It has all keys, and the hashes of passwords.", "chmod 700 " + member));
+                    new Remedy(
+                            "Restrict access, because it contains all keys and password hashes:",
+                            "chmod 700 " + member));
         }
         try (Stream<Path> files = Files.walk(member)) {
             diagnosis.files.put(

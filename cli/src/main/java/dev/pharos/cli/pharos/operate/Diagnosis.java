@@ -13,7 +13,7 @@ final class Diagnosis {
     final List<String> checked = new ArrayList<>();
     final List<String> skipped = new ArrayList<>();
 
-    /** The memory plan of the process that has answered; its total comes first. */
+    /** The memory plan of the process that responded; its total comes first. */
     final List<MemoryPart> memory = new ArrayList<>();
 
     /** Further files of the bundle, by name. */

@@ -49,8 +49,8 @@ public final class DoctorCommand implements Command {
 
     private static final int PROBE_MILLIS = 2000;
     private static final Remedy START_OTHERS = new Remedy(
-            "A member serves clients only when more than half of the members run and reach each other. Start the"
-                    + " others. If they are lost permanently, see “Lost quorum” in docs/operate/recovery.md.",
+            "A member serves clients only when more than half of the members are running and connected. Start the other"
+                    + " members. If they are lost permanently, see “Lost quorum” in docs/operate/recovery.md.",
             "systemctl start pharos   # on each machine whose member is down; or: pharos cluster start");
 
     private static final Gson JSON =
@@ -65,12 +65,12 @@ public final class DoctorCommand implements Command {
                 "[BUNDLE]",
                 """
                 Checks a cluster, an agent, or the data directory of a stopped member
-                It prints each problem with its evidence and the next step, and exits with 1 if there is one.
-                It changes nothing. Without --agent and --data-dir, it checks the cluster of --endpoints.""",
-                Flag.bool("quick", "don't compare the members' data, for which each one reads its whole store"),
-                Flag.string("agent", "", "the --http-addr of an agent, such as " + AgentCheck.DEFAULT_ADDRESS),
-                Flag.string("data-dir", "", "the data directory of a stopped member"),
-                Flag.string("wal-dir", "", "its log, if that is in another directory"),
+                Prints each problem with its cause and the next step, and exits with status 1 if there are problems.
+                Changes nothing. Without --agent or --data-dir, checks the cluster at --endpoints.""",
+                Flag.bool("quick", "skip comparing the members' data, which makes each member read its whole store"),
+                Flag.string("agent", "", "check the agent at this address, such as " + AgentCheck.DEFAULT_ADDRESS),
+                Flag.string("data-dir", "", "check this data directory of a stopped member"),
+                Flag.string("wal-dir", "", "WAL directory of the stopped member, if it is separate"),
                 Flag.bool("bundle", "also write a zip file for a bug report, without values or secrets, to BUNDLE"));
     }
 
@@ -93,7 +93,7 @@ public final class DoctorCommand implements Command {
         Optional<Path> walDir =
                 ServicesContext.optionalString(command, "wal-dir").map(Path::of);
         if (walDir.isPresent() && dataDir.isEmpty()) {
-            throw ExitException.badArguments("--wal-dir needs --data-dir");
+            throw ExitException.badArguments("--wal-dir requires --data-dir");
         }
         try (ServicesContext context = ServicesContext.open(command)) {
             ProgressLine progress = command.progress();
@@ -108,7 +108,7 @@ public final class DoctorCommand implements Command {
             context.print(() -> diagnosis.toText(true), () -> JSON.toJsonTree(diagnosis));
             if (wantsBundle) {
                 write(bundle);
-                context.warn("Wrote " + bundle + ". It may name members, users, services and folders of keys.");
+                context.warn("Wrote " + bundle + ". It may name members, users, services and key prefixes.");
             }
         }
         if (!diagnosis.problems.isEmpty()) {
@@ -143,16 +143,17 @@ public final class DoctorCommand implements Command {
             diagnosis.add(
                     lacksLeader ? "no-leader" : "no-answer",
                     true,
-                    lacksLeader ? "The cluster has no leader, so nobody can log in" : "No member answers",
+                    lacksLeader ? "The cluster has no leader, so clients cannot log in" : "No member responds",
                     reasons.isEmpty() ? failure.description() : reasons,
                     new Remedy(
-                            "Start the members that are down. If most are lost for good, see “Lost quorum” in"
-                                    + " docs/operate/recovery.md. If one doesn't start, check its log and its files:",
+                            "Start the members that are down. If a majority is lost permanently, see “Lost quorum” in"
+                                    + " docs/operate/recovery.md. If a member does not start,"
+                                    + " check its log and its files:",
                             "pharos doctor --data-dir /var/lib/pharos   # on its machine"));
         }
     }
 
-    /** A member that has started without a quorum answers only HTTP, with the reason and a Retry-After header. */
+    /** A member that has started without a quorum serves only HTTP, with the reason and a Retry-After header. */
     private static Optional<String> askWhyWaiting(Endpoint endpoint, ServicesContext context) {
         if (endpoint.path().isPresent()) {
             return Optional.empty();
@@ -181,7 +182,7 @@ public final class DoctorCommand implements Command {
         }
     }
 
-    /** Returns the last page that it got. That says so if it lacks the comparison of the members' data. */
+    /** Returns the last page fetched. The page itself reports if the comparison of the members' data is missing. */
     private static JsonObject awaitComparison(
             JsonObject first, ConsolePages pages, Map<String, String> parameters, ProgressLine progress)
             throws InterruptedException {
@@ -251,9 +252,9 @@ public final class DoctorCommand implements Command {
                 zip.write(file.getValue().getBytes(UTF_8));
             }
         } catch (FileAlreadyExistsException exists) {
-            throw new IllegalStateException(bundle + " exists already; choose another name", exists);
+            throw new IllegalStateException(bundle + " already exists; choose another name", exists);
         } catch (IOException failure) {
-            throw new IllegalStateException("can't write " + bundle + ": " + failure, failure);
+            throw new IllegalStateException("cannot write " + bundle + ": " + failure, failure);
         }
     }
 }

@@ -48,25 +48,25 @@ public final class QuotaCommands {
                 "set",
                 SUBJECT,
                 """
-                Limits a user, a prefix, or without authentication an address
-                Other limits of it stay, and the value "none" lifts one. For example:
+                Sets limits for a user, a prefix or, if authentication is disabled, a client address
+                Limits that you do not specify are unchanged. The value "none" removes a limit. For example:
                   pharos quota set prefix jobs/ --bytes 100MiB --writes-per-second 50""",
-                flag(Limit.BYTES, "size of the live keys and values; for a user, of all that it may write"),
-                flag(Limit.KEYS, "number of those keys"),
-                flag(Limit.LEASES, "leases that it has asked for; for a prefix, that have a key in it"),
-                flag(Limit.WATCHES, "watches on each member"),
-                flag(Limit.WRITES_PER_SECOND, "requests that write; 0 stops them"),
-                flag(Limit.BYTES_PER_SECOND, "keys and values that are put, which fill the history"));
+                flag(Limit.BYTES, "maximum size of the current keys and values; for a user, of all keys it may write"),
+                flag(Limit.KEYS, "maximum number of keys; for a user, of all keys it may write"),
+                flag(Limit.LEASES, "maximum number of leases requested; for a prefix, of leases with a key under it"),
+                flag(Limit.WATCHES, "maximum number of watches on each member"),
+                flag(Limit.WRITES_PER_SECOND, "maximum write requests per second; 0 blocks writes"),
+                flag(Limit.BYTES_PER_SECOND, "maximum bytes of keys and values put per second; limits history growth"));
         CommandSyntax clean = new CommandSyntax(
                 "clean",
                 "user NAME | address IP",
-                "Revokes the leases that a client has leaked: all its leases without keys\n"
-                        + "Stop the client first: one that runs may be about to use such a lease.",
-                Flag.bool("yes", "really revoke them"));
+                "Revokes leaked leases: all leases of a user or an address that have no keys\n"
+                        + "Stop the client first, because a running client may be about to use such a lease.",
+                Flag.bool("yes", "confirm that the leases are to be revoked"));
         return List.of(
                 Command.of(set, QuotaCommands::set),
-                Command.of(new CommandSyntax("list", "", "Shows the quotas, and what is used"), QuotaCommands::list),
-                Command.of(new CommandSyntax("remove", SUBJECT, "Lifts all its limits"), QuotaCommands::remove),
+                Command.of(new CommandSyntax("list", "", "Shows the quotas and their usage"), QuotaCommands::list),
+                Command.of(new CommandSyntax("remove", SUBJECT, "Removes a whole quota"), QuotaCommands::remove),
                 Command.of(clean, QuotaCommands::clean));
     }
 
@@ -77,14 +77,14 @@ public final class QuotaCommands {
     private static Subject subjectOf(RunningCommand command) {
         List<String> words = ServicesContext.positional(command, 0, 2);
         Kind kind = (words.size() == 2 ? Kind.named(words.get(0)) : Optional.<Kind>empty())
-                .orElseThrow(() -> ExitException.badArguments("say whose quota it is: " + SUBJECT));
+                .orElseThrow(() -> ExitException.badArguments("specify the subject of the quota: " + SUBJECT));
         String name = words.get(1);
         if (kind == Kind.USER && name.isEmpty()) {
-            throw ExitException.badArguments("the name of the user is empty");
+            throw ExitException.badArguments("the user name must not be empty");
         }
         if (kind == Kind.ADDRESS && !name.equals("local")) {
             name = Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(name))
-                    .orElseThrow(() -> ExitException.badArguments("give an IP address, or local for Unix sockets"))
+                    .orElseThrow(() -> ExitException.badArguments("specify an IP address, or local for Unix sockets"))
                     .getHostAddress();
         }
         return new Subject(kind, Bytes.fromUtf8(name));
@@ -98,7 +98,7 @@ public final class QuotaCommands {
                 .forEach(limit ->
                         changes.put(limit, parse(limit, command.arguments().string(limit.label()))));
         if (changes.isEmpty()) {
-            throw ExitException.badArguments("give a limit, such as --keys 1000; see: pharos help quota set");
+            throw ExitException.badArguments("specify a limit, such as --keys 1000; see: pharos help quota set");
         }
         try (ServicesContext context = ServicesContext.connect(command)) {
             int count = read(context).size();
@@ -108,7 +108,7 @@ public final class QuotaCommands {
                     .flatMap(pair -> Quota.decode(pair.key(), pair.value()))
                     .ifPresent(before -> limits.putAll(before.limits()));
             if (limits.isEmpty() && count >= Quota.MAX_COUNT) {
-                throw ExitException.error("there are " + count + " quotas already; remove one first");
+                throw ExitException.error("the cluster already has " + count + " quotas; remove a quota first");
             }
             changes.forEach((limit, value) ->
                     value.ifPresentOrElse(number -> limits.put(limit, number), () -> limits.remove(limit)));
@@ -131,7 +131,7 @@ public final class QuotaCommands {
                     ? OptionalLong.empty()
                     : OptionalLong.of(isSize(limit) ? ByteSizes.parse(text) : Long.parseLong(text));
         } catch (ArithmeticException | NumberFormatException malformed) {
-            throw ExitException.badArguments("--" + limit.label() + " takes "
+            throw ExitException.badArguments("--" + limit.label() + " must be "
                     + (isSize(limit) ? "a size such as 10MiB" : "a whole number") + " or none, not \"" + text + "\"");
         }
     }
@@ -154,8 +154,8 @@ public final class QuotaCommands {
     private static void clean(RunningCommand command) throws InterruptedException {
         Subject subject = subjectOf(command);
         if (subject.kind() == Kind.PREFIX || !command.arguments().isTrue("yes")) {
-            throw ExitException.badArguments("this revokes all leases without keys of a user or an address, which"
-                    + " pharos top shows as UNUSED; stop its programs, and add --yes");
+            throw ExitException.badArguments("this revokes all leases of a user or an address (not a prefix) that have"
+                    + " no keys, shown as UNUSED by pharos top; stop its clients, and add --yes");
         }
         ProgressLine progress = command.progress();
         Set<String> revoked = new HashSet<>();
@@ -182,15 +182,14 @@ public final class QuotaCommands {
             if (subject.kind() == Kind.ADDRESS
                     && failures.isEmpty()
                     && countMembers(context) > context.client().endpoints().size()) {
-                failures.add(
-                        "only the member that granted a lease knows its address, so name all members in --endpoints");
+                failures.add("only the granting member records a lease's address, so list all members in --endpoints");
             }
             context.print(
                     () -> "Revoked " + revoked.size() + " leases.\n",
                     () -> new Gson().toJsonTree(Map.of("revoked", revoked.size())));
         }
         if (!failures.isEmpty()) {
-            throw new IllegalStateException("some leases may be left: " + String.join("; ", failures));
+            throw new IllegalStateException("some leases may remain: " + String.join("; ", failures));
         }
     }
 
@@ -214,7 +213,7 @@ public final class QuotaCommands {
                 !ids.isEmpty();
                 ids = ConsolePages.strings(pages.get("quotas", owner), "unusedLeases")) {
             if (left <= 0) {
-                return Optional.of(subject + " still creates leases without keys. Stop it, and run this again");
+                return Optional.of(subject + " is still creating leases without keys; stop the client and try again");
             }
             left -= ids.size();
             List<CompletableFuture<?>> revokes = new ArrayList<>();

@@ -50,13 +50,13 @@ public final class TopCommand implements Command {
                 "",
                 "",
                 """
-                Shows the users, addresses and prefixes that use the cluster most, over all members
-                The first five columns are sums of the window; the others say what is open or stored now.
-                It needs the role root. To limit a client, see: pharos help quota""",
+                Shows the busiest users, addresses and prefixes across all members
+                The first five columns are totals over the time window. The other columns show the current state.
+                Requires the role root. To limit a client, see: pharos help quota""",
                 Flag.bool("once", "print once and exit"),
-                Flag.string("window", "minute", "the last minute or hour"),
-                Flag.string("sort", "", "a column, by its heading or its name in JSON; by default all count"),
-                Flag.integer("limit", "10", "rows of each table, up to 100"),
+                Flag.string("window", "minute", "time window: minute or hour"),
+                Flag.string("sort", "", "column to sort by, as heading or JSON field (default: all columns combined)"),
+                Flag.integer("limit", "10", "number of rows in each table, at most 100"),
                 Flag.duration("interval", "2s", "time between refreshes"));
     }
 
@@ -84,7 +84,7 @@ public final class TopCommand implements Command {
                     if (!failure.isTransient()) {
                         throw failure;
                     }
-                    context.warn("These figures are old: " + failure.getMessage());
+                    context.warn("Cannot refresh the statistics: " + failure.getMessage());
                 }
             }
         }
@@ -117,7 +117,7 @@ public final class TopCommand implements Command {
         ProgressLine progress = command.progress();
         JsonObject page = first;
         for (int i = 0; i < MAX_COUNTING_TRIES && page.get("isCounting").getAsBoolean(); i++) {
-            progress.show("the member reads its history, which it does only once");
+            progress.show("waiting for the member to scan its history");
             page = fetch(command, context);
         }
         progress.clear();
@@ -138,7 +138,7 @@ public final class TopCommand implements Command {
                 + LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS) + ".");
         List<String> missing = ConsolePages.strings(page, "missingMembers");
         if (!missing.isEmpty()) {
-            text.append(" Without the calls and watches of members that are down, or are etcd: ");
+            text.append(" Excludes the calls and watches of members that are down or run etcd: ");
             text.append(String.join(", ", missing)).append('.');
         }
         if (page.get("isCounting").getAsBoolean()) {
@@ -162,7 +162,7 @@ public final class TopCommand implements Command {
         for (JsonObject row : ConsolePages.objects(page, name)) {
             String own = ConsolePages.text(row, "name");
             String shown = own.length() > MAX_NAME_CHARS ? own.substring(0, MAX_NAME_CHARS) + "..." : own;
-            table.row(cells(own.isEmpty() ? "(no folder)" : shown, column -> {
+            table.row(cells(own.isEmpty() ? "(no prefix)" : shown, column -> {
                 long sum = row.get(column.field()).getAsLong();
                 return sum == 0 ? "" : column.isSize() ? ByteSizes.format(sum) : Long.toString(sum);
             }));

@@ -1,6 +1,6 @@
 /**
- * The commands for whoever is on call: {@code pharos doctor} says what is wrong, {@code pharos top} who causes it, and
- * {@code pharos quota} limits it. Members do the work, and these print the pages of their console.
+ * The commands for on-call operators: {@code pharos doctor} finds problems, {@code pharos top} shows the load, and
+ * {@code pharos quota} limits it. Members do the work; the commands print the data of console pages.
  */
 @NullMarked
 package dev.pharos.cli.pharos.operate;

@@ -39,11 +39,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code grant}: creates the user and the role of a service. It only adds, so it can be repeated. */
+/** {@code grant}: creates the user and the role of a service. It only adds, so it is idempotent. */
 public final class GrantServiceCommand implements Command {
     private static final String SUMMARY = """
-            Creates the user and the role of a service, with the narrowest grants
-            The user may register the service and call the others. Run this as root. Repeat it to add grants.""";
+            Creates the user and the role of a service, with the minimum permissions
+            The user may register SERVICE and call each OTHER. Requires the role root. Repeat it to add permissions.""";
 
     private static final String PASSWORD_FILE = "new-password-file";
 
@@ -53,14 +53,14 @@ public final class GrantServiceCommand implements Command {
                 "grant",
                 "SERVICE [--calls OTHER...]",
                 SUMMARY,
-                Flag.strings("calls", "", "services that it calls"),
-                Flag.strings("sites", "", "other sites in which it may call them"),
-                Flag.strings("keys", "", "prefixes that it may read and write, such as locks/orders/ for its locks"),
+                Flag.strings("calls", "", "services that this service calls"),
+                Flag.strings("sites", "", "other sites in which it may call those services"),
+                Flag.strings("keys", "", "prefixes that the service may read and write, such as locks/orders/"),
                 Flag.strings(
-                        "reads", "", "prefixes that it may read, such as config/database; an agent reads discovery/"),
-                Flag.bool("config", "it reads its own and the shared configuration, and reports which version it runs"),
-                Flag.string(PASSWORD_FILE, "", "file with the password of a new user, created if it is missing"),
-                Flag.bool("no-password", "it logs in only with a certificate that has its name as CN"));
+                        "reads", "", "prefixes that it may read, such as config/database, or discovery/ for agents"),
+                Flag.bool("config", "allow reading its own and the shared configuration, and reporting its version"),
+                Flag.string(PASSWORD_FILE, "", "file with the new user's password; generated if it is missing"),
+                Flag.bool("no-password", "allow login only with a certificate whose CN is the service name"));
     }
 
     @Override
@@ -71,10 +71,10 @@ public final class GrantServiceCommand implements Command {
         calls.addAll(positional.subList(1, positional.size()));
         if (name.equals("root")) {
             throw ExitException.badArguments(
-                    "the user and the role root may do everything; give the service another name");
+                    "the name root is reserved for the administrator; choose another service name");
         }
         if (command.arguments().isTrue("no-password") && command.arguments().isSet(PASSWORD_FILE)) {
-            throw ExitException.badArguments("--no-password and --" + PASSWORD_FILE + " exclude each other");
+            throw ExitException.badArguments("--no-password and --" + PASSWORD_FILE + " are mutually exclusive");
         }
         try (ServicesContext context = ServicesContext.open(command)) {
             Map<String, Permission.Type> grants =
@@ -97,7 +97,7 @@ public final class GrantServiceCommand implements Command {
             context.print(() -> text(name, permissions, password), () -> json(name, permissions, password));
             if (!getResponse(auth.status(AuthStatusRequest.getDefaultInstance(), context.timeout()))
                     .getEnabled()) {
-                context.warn("authentication is off, so everybody may do everything; see docs/operate/security.md");
+                context.warn("authentication is disabled, so any client has full access; see docs/operate/security.md");
             }
         }
     }
@@ -167,7 +167,9 @@ public final class GrantServiceCommand implements Command {
         return getResponse(auth.role(role, timeout)).getPermList();
     }
 
-    /** Returns the password, if the user is new and nobody else knows it. A user that exists keeps its password. */
+    /**
+     * Returns the password, if the user is new and the password is not in a file. An existing user keeps its password.
+     */
     private static Optional<String> createUser(RunningCommand command, ServicesContext context, String name)
             throws InterruptedException {
         AuthRpc auth = context.client().rpc().auth();
@@ -176,7 +178,7 @@ public final class GrantServiceCommand implements Command {
                 auth.user(AuthUserGetRequest.newBuilder().setName(name).build(), context.timeout()),
                 EtcdError.USER_NOT_FOUND)) {
             context.warn(
-                    "the user " + name + " exists, and keeps its password; to change it: etcdctl user passwd " + name);
+                    "the user " + name + " exists and keeps its password; to change it: etcdctl user passwd " + name);
         } else {
             AuthUserAddRequest.Builder user = AuthUserAddRequest.newBuilder().setName(name);
             Optional<String> file = command.arguments().optionalString(PASSWORD_FILE);
@@ -210,8 +212,8 @@ public final class GrantServiceCommand implements Command {
         AlignedColumns rows = AlignedColumns.indented();
         permissions.forEach(
                 permission -> rows.row(type(permission), permission.getKey().toStringUtf8()));
-        return "The user " + name + " has the role " + name + ", which may:\n" + rows
-                + password.map(secret -> "Its password is shown only now: " + secret + "\n")
+        return "The user " + name + " has the role " + name + ", with these permissions:\n" + rows
+                + password.map(secret -> "Password (shown only once): " + secret + "\n")
                         .orElse("");
     }
 

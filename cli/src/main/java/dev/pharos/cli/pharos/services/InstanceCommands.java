@@ -3,7 +3,7 @@ package dev.pharos.cli.pharos.services;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.cli.pharos.services.RegistryReader.FollowerSummary;
+import dev.pharos.cli.pharos.services.RegistryReader.ConsumerSummary;
 import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.CallFailedException;
@@ -31,11 +31,11 @@ final class InstanceCommands {
     private static final int MAX_EARLIER_OVERRIDES = 100;
     private static final Flag FOR =
             Flag.duration("for", "0s", "remove the override after this time; 0s keeps it until a reset");
-    private static final Flag REASON = Flag.string("reason", "", "a note for your colleagues, shown by list and show");
-    private static final Flag AHEAD = Flag.bool("ahead", "accept an instance that isn't registered yet");
+    private static final Flag REASON = Flag.string("reason", "", "reason for the override, shown by list and show");
+    private static final Flag AHEAD = Flag.bool("ahead", "allow an instance that is not registered yet");
 
     private static final Flag WAIT = Flag.duration(
-            "wait", "0s", "wait at most this long until all programs that follow the service have noticed");
+            "wait", "0s", "maximum time to wait for all consumers of the service to acknowledge the drain");
 
     static final Command DRAIN = Command.of(
             "drain",
@@ -59,7 +59,7 @@ final class InstanceCommands {
     static final Command WEIGHT = Command.of(
             "weight",
             "SERVICE ID NUMBER",
-            "Sets the share of calls of an instance; the default is 100",
+            "Sets the weight of an instance, which determines its share of calls; the default is 100",
             command -> adjust(command, Optional.empty()),
             AHEAD,
             FOR,
@@ -97,7 +97,7 @@ final class InstanceCommands {
             if (!wait.isZero() && before.filter(InstanceCommands::drainsItself).isEmpty()) {
                 long start =
                         drained.map(record -> startOfDrain(context, record)).orElse(revision);
-                awaitFollowers(context, service, start, wait);
+                awaitConsumers(context, service, start, wait);
             }
         }
     }
@@ -109,7 +109,7 @@ final class InstanceCommands {
                         .isPresent();
     }
 
-    /** Followers acknowledge only the change that starts a drain, so a repeated command must wait for that one. */
+    /** Consumers acknowledge only the change that starts a drain, so a repeated command must wait for that one. */
     private static long startOfDrain(ServicesContext context, InstanceRecord record) {
         Get override = Get.key(context.keys().key(record.service(), KeyType.OVERRIDE, record.id()));
         long start = record.overrideRevision();
@@ -161,25 +161,25 @@ final class InstanceCommands {
     }
 
     /**
-     * Waits until all followers have acknowledged the revision. Without any known follower, waits for the whole
-     * time, because some programs may follow the service without acknowledgements.
+     * Waits until all consumers have acknowledged the revision. Without any known consumer, waits for the whole time,
+     * because some applications may watch the service without sending acknowledgements.
      *
-     * @throws ExitException if a follower hasn't acknowledged it in time
+     * @throws ExitException if a consumer has not acknowledged it in time
      */
-    private static void awaitFollowers(ServicesContext context, String service, long revision, Duration timeout)
+    private static void awaitConsumers(ServicesContext context, String service, long revision, Duration timeout)
             throws InterruptedException {
         long start = System.nanoTime();
-        FollowerSummary summary = context.registry().followers(service);
+        ConsumerSummary summary = context.registry().consumers(service);
         while (summary.count() == 0 || summary.minRevision() < revision) {
             if (System.nanoTime() - start >= timeout.toNanos()) {
                 if (summary.count() == 0) {
                     return;
                 }
-                throw ExitException.error(ByteText.ofUnicode("the change is made, but not all of the " + summary.count()
-                        + " programs that follow " + service + " have noticed it"));
+                throw ExitException.error(ByteText.ofUnicode("the drain was applied, but not all " + summary.count()
+                        + " consumers of " + service + " acknowledged it in time"));
             }
             Thread.sleep(POLL_MILLIS);
-            summary = context.registry().followers(service);
+            summary = context.registry().consumers(service);
         }
     }
 

@@ -64,7 +64,7 @@ record InstanceFormatter(Instant now) {
                         record.instance().filter(one -> one.ports().isEmpty()).map(ServiceInstance::unavailableReason))
                 .or(() -> record.instance()
                         .filter(one -> one.status() == InstanceStatus.MAINTENANCE)
-                        .map(one -> "set by its program or through its agent, and only undone there"))
+                        .map(one -> "set by the application or its agent, and can be cleared only there"))
                 .orElse("");
     }
 
@@ -94,7 +94,7 @@ record InstanceFormatter(Instant now) {
                         overrideText(override)
                                 + overrideLease.map(InstanceFormatter::expiry).orElse(", until it is reset")));
         if (!record.isAbsent()) {
-            columns.row("lease", lease.map(InstanceFormatter::lease).orElse("none: it stays until it is deleted"));
+            columns.row("lease", lease.map(InstanceFormatter::lease).orElse("none; registered until deleted"));
             columns.row("revision", String.valueOf(record.revision()));
         }
         if (!record.problem().isEmpty()) {
@@ -131,7 +131,7 @@ record InstanceFormatter(Instant now) {
     }
 
     private static String reportedText(boolean differs, String value) {
-        return differs ? " (" + value + " by itself)" : "";
+        return differs ? " (instance reports " + value + ")" : "";
     }
 
     private static String pairs(Map<String, ?> pairs, String separator) {
@@ -163,7 +163,7 @@ record InstanceFormatter(Instant now) {
     }
 
     private static String lease(LeaseInfo lease) {
-        return Long.toHexString(lease.id()) + " of " + approximate(lease.ttl()) + ", ends in "
+        return Long.toHexString(lease.id()) + ", TTL " + approximate(lease.ttl()) + ", expires in "
                 + approximate(lease.remaining()) + " unless it is renewed";
     }
 }

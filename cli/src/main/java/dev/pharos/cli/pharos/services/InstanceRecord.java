@@ -48,7 +48,7 @@ record InstanceRecord(
                 reported.problem() + override.problem());
     }
 
-    /** The instance as other programs see it, with the override applied. */
+    /** The instance as consumers see it, with the override applied. */
     Optional<ServiceInstance> instance() {
         return reported.map(
                 instance -> override.map(change -> change.applyTo(instance)).orElse(instance));

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** {@code register}: registers a service for a program without a discovery client, as long as that runs. */
+/** {@code register}: registers a service for an application without a discovery client, while it runs. */
 public final class RegisterServiceCommand implements Command {
     @Override
     public CommandSyntax syntax() {
@@ -23,15 +23,15 @@ public final class RegisterServiceCommand implements Command {
                 "register",
                 "SERVICE [-- COMMAND ...]",
                 "Registers a service while a command runs, or until it is interrupted",
-                Flag.bool("at-once", "register before the command accepts connections at the first port"),
-                Flag.duration("grace", "2s", "at shutdown, wait at most this long until no new calls arrive"),
-                Flag.string("host", "", "address for other programs; detected by default"),
-                Flag.string("id", "", "id of the instance; host and first port by default"),
-                Flag.strings("metadata", "", "NAME=VALUE; can be repeated"),
-                Flag.strings("port", "", "NAME=NUMBER; can be repeated"),
-                Flag.strings("tag", "", "a tag; can be repeated"),
-                Flag.duration("ttl", "10s", "remove the instance after this time if this program crashes"),
-                Flag.string("version", "", "version of the program"),
+                Flag.bool("at-once", "register without waiting for the command to listen on the first port"),
+                Flag.duration("grace", "2s", "maximum time to wait at shutdown for consumers to stop calling"),
+                Flag.string("host", "", "address that consumers connect to; detected by default"),
+                Flag.string("id", "", "ID of the instance; host and first port by default"),
+                Flag.strings("metadata", "", "metadata entry as NAME=VALUE; can be repeated"),
+                Flag.strings("port", "", "port as NAME=NUMBER; can be repeated"),
+                Flag.strings("tag", "", "tag of the instance; can be repeated"),
+                Flag.duration("ttl", "10s", "remove the instance after this time if this process crashes"),
+                Flag.string("version", "", "version of the application"),
                 Flag.integer("weight", "100", "share of the calls, relative to other instances"),
                 Flag.string("zone", "", "zone of the instance"));
     }

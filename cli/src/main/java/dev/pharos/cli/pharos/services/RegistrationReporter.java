@@ -55,7 +55,7 @@ final class RegistrationReporter {
         }
     }
 
-    /** Keeps the service registered until the program is interrupted. */
+    /** Keeps the service registered until the process is interrupted. */
     void runUntilShutdown(ShutdownSignals signals) throws InterruptedException {
         register();
         while (!signals.isReceived()) {
@@ -73,7 +73,7 @@ final class RegistrationReporter {
         }
         if (current.state() != reportedState) {
             reportedState = current.state();
-            // The refusal has explained the wait.
+            // The rejection already explains the wait.
             hasWarned |= reportedState == RegistrationState.REJECTED;
             print(current, text(current));
         } else if (reportedState == RegistrationState.PENDING
@@ -83,7 +83,7 @@ final class RegistrationReporter {
             print(
                     current,
                     current.isIdTaken()
-                            ? "waiting, because another program has this id"
+                            ? "waiting, because another process has registered this ID"
                             : "waiting, because " + findObstacle(current));
         }
     }
@@ -101,8 +101,8 @@ final class RegistrationReporter {
             new OutputBuffer(command.processContext().err())
                     .line(ByteText.ofUnicode(name + ": " + text))
                     .flush();
-        } catch (UncheckedIOException nobodyReads) {
-            // Nobody reads standard error. The command continues.
+        } catch (UncheckedIOException brokenPipe) {
+            // Standard error is closed. The command continues.
         }
     }
 
@@ -127,7 +127,7 @@ final class RegistrationReporter {
     void deregister() {
         if (registration != null) {
             if (reportedState == RegistrationState.PENDING && registration.state() == RegistrationState.PENDING) {
-                // It was never registered, so its end is no news.
+                // It was never registered, so do not report a deregistration.
                 reportedState = RegistrationState.CLOSED;
             }
             registration.close();

@@ -40,7 +40,7 @@ final class RegistryJson {
         return parse(DiscoveryJsonCodec.encode(settings));
     }
 
-    /** An instance as other programs see it. */
+    /** An instance as consumers see it. */
     static JsonObject of(ServiceInstance instance) {
         JsonObject object = withServiceAndId(instance.service(), instance.id());
         parse(DiscoveryJsonCodec.encode(instance)).asMap().forEach(object::add);
@@ -59,7 +59,7 @@ final class RegistryJson {
         return JsonParser.parseString(text.toUtf8()).getAsJsonObject();
     }
 
-    /** An instance as other programs see it, with the values that it reports and the override of an operator. */
+    /** An instance as consumers see it, with the values that it reports and the override of an operator. */
     static JsonObject of(InstanceRecord record) {
         JsonObject object = record.instance()
                 .map(RegistryJson::of)

@@ -50,13 +50,13 @@ final class RegistryReader {
         return Optional.ofNullable(read(keys.servicePrefix(name)).get(name));
     }
 
-    FollowerSummary followers(String service) {
+    ConsumerSummary consumers(String service) {
         String prefix = keys.consumerAckPrefix(service);
         List<ConsumerAck> all = kv.get(Get.prefix(prefix)).keyValues().stream()
                 .filter(pair -> !DiscoveryKeys.isFenceKey(prefix, pair.key()))
                 .map(pair -> ConsumerAck.parse(pair.value().toUtf8()))
                 .toList();
-        return new FollowerSummary(
+        return new ConsumerSummary(
                 all.stream().mapToLong(ConsumerAck::followers).sum(),
                 all.stream().mapToLong(ConsumerAck::revision).min().orElse(0),
                 all.stream().mapToLong(ConsumerAck::holding).sum());
@@ -128,14 +128,14 @@ final class RegistryReader {
     }
 
     /**
-     * A summary of the programs that follow a service and acknowledge changes.
+     * A summary of the consumers that watch a service and acknowledge changes.
      *
      * @param minRevision the latest revision that all of them have acknowledged
      * @param holdingCount how many of them keep instances that the registry lost, because too many were lost at once
      */
-    record FollowerSummary(long count, long minRevision, long holdingCount) {
+    record ConsumerSummary(long count, long minRevision, long holdingCount) {
         String text() {
-            return holdingCount + " of " + count + " programs that follow it keep instances that the registry has lost";
+            return holdingCount + " of " + count + " consumers retain instances that the registry has lost";
         }
     }
 }

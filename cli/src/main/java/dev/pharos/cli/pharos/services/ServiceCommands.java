@@ -3,7 +3,7 @@ package dev.pharos.cli.pharos.services;
 import com.google.gson.JsonObject;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.cli.pharos.services.RegistryReader.FollowerSummary;
+import dev.pharos.cli.pharos.services.RegistryReader.ConsumerSummary;
 import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
 import dev.pharos.formats.registry.FailoverPolicy;
 import dev.pharos.formats.registry.ServiceSettings;
@@ -27,7 +27,7 @@ public final class ServiceCommands {
                 Command.of(
                         "list",
                         "[SERVICE]",
-                        "Lists services, or the instances of one",
+                        "Lists services, or the instances of a service",
                         ServiceCommands::list,
                         ServicesContext.SITE),
                 Command.of(
@@ -62,7 +62,7 @@ public final class ServiceCommands {
                 context.print(
                         () -> new InstanceFormatter(Instant.now()).list(service.records()),
                         () -> RegistryJson.list(service.records(), RegistryJson::of));
-                FollowerSummary summary = context.registry().followers(service.name());
+                ConsumerSummary summary = context.registry().consumers(service.name());
                 if (summary.holdingCount() > 0) {
                     context.warn(service.name() + ": " + summary.text());
                 }
@@ -95,14 +95,14 @@ public final class ServiceCommands {
     }
 
     private static String details(RegistryReader registry, ServiceRecord service) {
-        StringBuilder text = new StringBuilder(summary(service, registry.followers(service.name())));
+        StringBuilder text = new StringBuilder(summary(service, registry.consumers(service.name())));
         service.records().forEach(instance -> text.append('\n').append(details(registry, instance)));
         return text.toString();
     }
 
     private static JsonObject json(RegistryReader registry, ServiceRecord service) {
         JsonObject object = RegistryJson.of(service);
-        FollowerSummary summary = registry.followers(service.name());
+        ConsumerSummary summary = registry.consumers(service.name());
         object.addProperty("followers", summary.count());
         object.addProperty("followersHolding", summary.holdingCount());
         object.add("known", RegistryJson.list(service.records(), instance -> json(registry, instance)));
@@ -144,11 +144,11 @@ public final class ServiceCommands {
         return new ServiceSettings(values);
     }
 
-    /** Programs that follow the service would silently use the default instead of an invalid value. */
+    /** Consumers of the service would silently use the default instead of an invalid value. */
     private static void requireValidGuard(Map<String, String> changes) {
         String guard = changes.getOrDefault("guard", "");
         if (!guard.isEmpty() && !guard.equals("off") && !guard.matches("0(\\.\\d+)?|1(\\.0+)?")) {
-            throw ExitException.badArguments("guard must be off or a share from 0 to 1, such as 0.3: " + guard);
+            throw ExitException.badArguments("guard must be off or a fraction from 0 to 1, such as 0.3: " + guard);
         }
     }
 
@@ -190,12 +190,12 @@ public final class ServiceCommands {
     }
 
     /** The details of one service, without its instances. */
-    private static String summary(ServiceRecord service, FollowerSummary summary) {
+    private static String summary(ServiceRecord service, ConsumerSummary summary) {
         return service.name() + "\n"
                 + AlignedColumns.indented()
                         .row("instances", String.valueOf(service.instances().size()))
                         .row("available", String.valueOf(service.available()))
-                        .row("followers", summary.count() + (summary.holdingCount() == 0 ? "" : "; " + summary.text()))
+                        .row("consumers", summary.count() + (summary.holdingCount() == 0 ? "" : "; " + summary.text()))
                         .row("settings", service.problem() + formatSettings(service.settings(), ", "));
     }
 

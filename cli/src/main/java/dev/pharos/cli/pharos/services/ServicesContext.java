@@ -5,7 +5,7 @@ import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.PasswordPrompt;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.cli.pharos.services.RegistryReader.FollowerSummary;
+import dev.pharos.cli.pharos.services.RegistryReader.ConsumerSummary;
 import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
 import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
@@ -47,7 +47,7 @@ public final class ServicesContext implements AutoCloseable {
                     CONNECTION_FLAGS.stream())
             .toList();
 
-    static final Flag SITE = Flag.string("site", "", "read the copy of this other site");
+    static final Flag SITE = Flag.string("site", "", "read the services imported from this site");
 
     private static final int MAX_LISTED_IDS = 10;
 
@@ -102,8 +102,8 @@ public final class ServicesContext implements AutoCloseable {
                             keysOf(command).rootPrefix(),
                             key -> context.client.kv().get(key).map(KeyValue::value))
                     .orElseThrow(() -> new IllegalStateException(
-                            "this cluster has no link from a site " + site.get().site() + "; see: pharos sites list"));
-            context.warn("the copy of the site " + link.site() + " is " + link.describe(Instant.now()));
+                            "this cluster has no link from site " + site.get().site() + "; see: pharos sites list"));
+            context.warn("the copy of site " + link.site() + " is " + link.describe(Instant.now()));
             return context;
         } catch (RuntimeException failure) {
             context.close();
@@ -154,7 +154,7 @@ public final class ServicesContext implements AutoCloseable {
         return client;
     }
 
-    public LiveCluster access() {
+    public LiveCluster liveCluster() {
         return new LiveCluster(client, timeout);
     }
 
@@ -204,8 +204,8 @@ public final class ServicesContext implements AutoCloseable {
         return Optional.ofNullable(records.get(id))
                 .orElseThrow(() -> notFound(
                         service,
-                        "the registry has no instance " + service + "/" + id + "; it has "
-                                + (records.isEmpty() ? "only settings" : joinIds(records.keySet()))));
+                        "the registry has no instance " + service + "/" + id + "; known instances: "
+                                + (records.isEmpty() ? "none" : joinIds(records.keySet()))));
     }
 
     private static String joinIds(Set<String> ids) {
@@ -213,9 +213,9 @@ public final class ServicesContext implements AutoCloseable {
                 + (ids.size() > MAX_LISTED_IDS ? ", ..." : "");
     }
 
-    /** Also mentions programs that still call instances which the registry has lost. */
+    /** Also mentions consumers that still call instances which the registry has lost. */
     private ExitException notFound(String service, String text) {
-        FollowerSummary summary = registry().followers(service);
+        ConsumerSummary summary = registry().consumers(service);
         return ExitException.error(
                 ByteText.ofUnicode(text + (summary.holdingCount() == 0 ? "" : "; " + summary.text())));
     }

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 /** The commands of {@code pharos sites}. Each acts on the site whose cluster it is connected to. */
 public record SitesCommand(CommandSyntax syntax, Action action) implements Command {
     private static final Flag WAIT =
-            Flag.duration("wait", "3s", "time for the callers in other sites, who can't acknowledge");
+            Flag.duration("wait", "3s", "time to wait for consumers in other sites, which cannot acknowledge");
 
     /** What a command does. */
     interface Action {
@@ -62,24 +62,24 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
                                 "",
                                 """
                         Sends the calls of this site's services to other sites
-                        It sets site-drained=true for each service that is exported or fails over.
+                        Sets site-drained=true for each service that is exported or fails over.
                         A call that no other site can take, or that names this site, still comes here.""",
                                 WAIT,
-                                Flag.bool("force", "drain even if other sites can't take all calls")),
+                                Flag.bool("force", "drain even if other sites cannot take all calls")),
                         SitesCommand::drain),
                 new SitesCommand(
-                        new CommandSyntax("undrain", "", "Lets the calls return to this site, slowly"),
+                        new CommandSyntax("undrain", "", "Gradually returns calls to this site"),
                         SitesCommand::undrain),
                 new SitesCommand(new CommandSyntax("accept", "SITE", """
-                        Lets a link copy a source that is suddenly empty, or has moved
-                        The copy then loses all keys that the source doesn't have."""), SitesCommand::accept),
+                        Allows a link to copy from a source that has become empty or has moved
+                        Keys that the source lacks are then deleted from the copy."""), SitesCommand::accept),
                 new SitesCommand(
                         new CommandSyntax(
                                 "remove",
                                 "SITE",
                                 "Deletes the copy of a site that no agent imports any more",
-                                Flag.string("prefix", "", "only the copy of this prefix"),
-                                Flag.bool("yes", "really delete it")),
+                                Flag.string("prefix", "", "delete only the copy of this prefix"),
+                                Flag.bool("yes", "confirm the deletion")),
                         SitesCommand::remove));
     }
 
@@ -104,7 +104,7 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
 
     /** Returns where the calls of the services with failover go, as a caller that starts now would send them. */
     private static SortedMap<String, List<SiteShare>> shares(ServicesContext context) {
-        // A catalog would keep trying after a refusal.
+        // A catalog would keep retrying after a rejection.
         context.client().kv().get(Get.prefix(context.keys().rootPrefix()).countOnly());
         try (ServiceCatalog catalog = ServiceCatalog.open(
                 context.client(),
@@ -145,8 +145,7 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
         print(context, "Drained", drained);
         drained.stream()
                 .filter(name -> !shares.containsKey(name))
-                .forEach(
-                        name -> context.warn(name + " has no setting failover, so the calls from this site stay here"));
+                .forEach(name -> context.warn(name + " has no failover setting, so calls from this site stay here"));
     }
 
     private static Optional<String> findRisk(String service, List<SiteShare> sites) {
@@ -181,7 +180,7 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
                                 before -> ServiceCommands.merge(before, Map.of(FailoverPolicy.DRAINED, value)));
             } catch (CallFailedException failure) {
                 throw new IllegalStateException(
-                        "only " + done + " of " + names.size() + " services were changed, so run this again: "
+                        "only " + done + " of " + names.size() + " services were changed, so run the command again: "
                                 + failure.getMessage(),
                         failure);
             }
@@ -195,11 +194,11 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
                 () -> new Gson().toJsonTree(names));
     }
 
-    /** Without its checkpoint, a link knows no earlier source. */
+    /** Without its checkpoint, a link has no earlier source to compare with. */
     private static void accept(RunningCommand command, ServicesContext context) {
         SiteKeys site = importedSite(command, context);
         context.client().kv().delete(Delete.prefix(site.checkpointPrefix()));
-        print(context, "Will be copied as it is, within 30 seconds", List.of(site.site()));
+        print(context, "Accepted; copying resumes within 30 seconds", List.of(site.site()));
     }
 
     private static void remove(RunningCommand command, ServicesContext context) {
@@ -212,12 +211,12 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
         String copy = site.copyPrefix() + prefix;
         String agents = prefix.isEmpty() ? site.electionPrefix() : site.electionName(prefix) + "/";
         kv.get(Get.prefix(agents)).first().ifPresent(agent -> {
-            throw ExitException.error("the agent " + agent.value().toUtf8() + " still writes " + copy
+            throw ExitException.error("the agent " + agent.value().toUtf8() + " is still writing " + copy
                     + "; first restart all agents without that import");
         });
         if (!command.arguments().isTrue("yes")) {
-            throw ExitException.badArguments("this deletes all keys below " + copy
-                    + ", also configuration that programs may still read; to do that, add --yes");
+            throw ExitException.badArguments("this deletes all keys under " + copy
+                    + ", including configuration that applications may still read; to confirm, add --yes");
         }
         Compare hasNoAgent = Compare.absent(agents).forAll(KeyRange.prefix(Bytes.fromUtf8(agents)));
         Operation link = prefix.isEmpty()
@@ -229,11 +228,11 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
         }
         print(
                 context,
-                deletions.length == 0 ? "Removed only the link, because another one also copies" : "Removed",
+                deletions.length == 0 ? "Removed only the link, because another link also copies" : "Removed",
                 List.of(copy));
     }
 
-    /** Deletes the copy of a prefix, except for what the links for a wider or a narrower one have. */
+    /** Deletes the copy of a prefix, except for the keys that links for a wider or narrower prefix copy. */
     private static Operation[] deletions(SiteKeys site, String prefix, List<SiteLink> links) {
         List<Operation> deletions = new ArrayList<>();
         KeyRange rest = KeyRange.prefix(Bytes.fromUtf8(site.copyPrefix() + prefix));
@@ -255,7 +254,7 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
         SiteKeys site = ExitException.checkingArguments(
                 () -> new SiteKeys(ServicesContext.positional(command, 1, 1).get(0)));
         if (links(context).stream().noneMatch(link -> link.site().equals(site.site()))) {
-            throw new IllegalStateException("this cluster has no link from a site " + site.site()
+            throw new IllegalStateException("this cluster has no link from site " + site.site()
                     + "; run the command in the site that imports it, and see: pharos sites list");
         }
         return site;
@@ -291,12 +290,12 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
             AlignedColumns calls = AlignedColumns.withHead("SERVICE", "SITE", "CALLS", "AVAILABLE", "NOTE");
             shares.forEach((service, sites) -> sites.forEach(site -> calls.row(
                     service,
-                    site.site().equals(SiteShare.LOCAL) ? "(this one)" : site.site(),
+                    site.site().equals(SiteShare.LOCAL) ? "(this site)" : site.site(),
                     Math.round(site.share() * 100) + "%",
                     Integer.toString(site.available()),
                     noteOn(site))));
             return (links.isEmpty()
-                            ? "This site imports from no other one; see docs/operate/sites.md.\n"
+                            ? "This site does not import from other sites; see docs/operate/sites.md.\n"
                             : table.toString() + notes)
                     + (shares.isEmpty() ? "" : "\n" + calls);
         }
@@ -306,7 +305,7 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
                 return "drained";
             }
             if (site.mayLackExport()) {
-                return "is it exported there?";
+                return "possibly not exported";
             }
             return site.link()
                     .map(link -> link.state() == SiteLink.State.CURRENT

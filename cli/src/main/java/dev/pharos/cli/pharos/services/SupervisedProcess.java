@@ -35,7 +35,7 @@ record SupervisedProcess(RunningCommand runningCommand, RegistrationReporter rep
             supervise(process, signals);
             reporter.deregister();
         } finally {
-            // Also after an exception: nothing else would end the command.
+            // Also after an exception: nothing else would stop the command.
             process.destroy();
         }
         int status = process.waitFor();
@@ -44,7 +44,7 @@ record SupervisedProcess(RunningCommand runningCommand, RegistrationReporter rep
         }
     }
 
-    /** Returns when the command ends or the program is interrupted. */
+    /** Returns when the command ends or this process is interrupted. */
     private void supervise(Process process, ShutdownSignals signals) throws InterruptedException {
         boolean isRegistered = false;
         boolean isRunning = true;
@@ -102,7 +102,7 @@ record SupervisedProcess(RunningCommand runningCommand, RegistrationReporter rep
                             .invoke(null, signal.getConstructor(String.class).newInstance(name), listener);
                 }
             } catch (ReflectiveOperationException elsewhere) {
-                // Not essential: the command still ends with this program.
+                // Not essential: the command still stops with this process.
                 System.getLogger(SignalForwarder.class.getName())
                         .log(System.Logger.Level.DEBUG, "signals are not forwarded", elsewhere);
             }

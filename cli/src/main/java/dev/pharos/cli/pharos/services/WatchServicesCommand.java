@@ -28,7 +28,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** {@code watch}: prints changes of services as programs that follow them see them. */
+/** {@code watch}: prints changes of services as their consumers see them. */
 public final class WatchServicesCommand implements Command {
     private static final long POLL_MILLIS = 100;
     private static final int QUEUE_CAPACITY = 64;
@@ -47,7 +47,7 @@ public final class WatchServicesCommand implements Command {
             String prefix = positional.isEmpty()
                     ? context.keys().rootPrefix()
                     : ExitException.checkingArguments(() -> context.keys().servicePrefix(positional.get(0)));
-            // The catalog would wait out a wrong address, password or grant. One read reports them.
+            // The catalog would retry silently after a wrong address, password or permission. A read fails.
             context.client().kv().withTimeout(context.timeout()).get(prefix);
             ShutdownSignals signals = command.signals();
             try (ServiceCatalog catalog = ServiceCatalog.open(
@@ -107,9 +107,7 @@ public final class WatchServicesCommand implements Command {
         enum Event {
             ADDED("came"),
             MODIFIED("changed"),
-            /**
-             * The registry lost it together with many others, so programs that follow the service keep it for a while.
-             */
+            /** The registry lost it together with many others, so consumers retain it for a while. */
             PRESERVED("held"),
             /** It was preserved, and is registered again. */
             RESTORED("back"),
@@ -158,12 +156,12 @@ public final class WatchServicesCommand implements Command {
         /** One line of text. */
         String text() {
             String what = switch (event) {
-                case ADDED -> "came: " + after.map(InstanceChange::description).orElse("");
+                case ADDED -> "added: " + after.map(InstanceChange::description).orElse("");
                 case MODIFIED -> changedFields();
-                case PRESERVED -> "lost, but kept, because too many were lost at once";
-                case RESTORED -> "back" + (changedFields().isEmpty() ? "" : ": " + changedFields());
+                case PRESERVED -> "missing, but retained because too many instances disappeared at once";
+                case RESTORED -> "registered again" + (changedFields().isEmpty() ? "" : ": " + changedFields());
                 case REMOVED ->
-                    "gone, was " + before.map(InstanceChange::description).orElse("");
+                    "removed, was " + before.map(InstanceChange::description).orElse("");
             };
             return service + "/" + id + "  " + what;
         }

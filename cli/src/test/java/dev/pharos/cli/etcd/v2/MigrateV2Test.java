@@ -148,7 +148,7 @@ final class MigrateV2Test {
                 .isEqualTo(new ProgramResult(
                         0,
                         "3 v2 keys: 2 written to /v2/, 1 unchanged, 0 deleted\n",
-                        "kept 1 v3 keys that v2 doesn't list, such as /v2/removed; --prune deletes them\n"));
+                        "kept 1 v3 keys that v2 does not list, such as /v2/removed; --prune deletes them\n"));
         assertThat(ttl("/v2/permanent")).isZero();
         assertThat(run("migrate-v2 --prefix /v2 --prune").out())
                 .isEqualTo("3 v2 keys: 0 written to /v2/, 3 unchanged, 1 deleted\n");
@@ -160,7 +160,7 @@ final class MigrateV2Test {
         cluster.put("/_h/_inner/kept", "value=1");
         run("migrate-v2 --prefix /v2 --hidden /_h,/_h/_inner");
         cluster.delete("/_h/removed");
-        String advice = " v3 keys with hidden names, such as /v2/_h/_inner/kept; to compare it with v2, add"
+        String advice = " v3 keys with hidden names, such as /v2/_h/_inner/kept; to compare that key with v2, add"
                 + " --hidden /_h/_inner\n";
         assertThat(run("migrate-v2 --prefix /v2").err()).isEqualTo("kept 3" + advice);
         assertThat(run("migrate-v2 --prefix /v2 --prune").out()).endsWith(" 0 deleted\n");
@@ -178,7 +178,7 @@ final class MigrateV2Test {
     void the_source_may_be_another_cluster() throws Exception {
         start(Server.PHAROS, "--enable-v2=false");
         assertThat(run("migrate-v2").err()).startsWith("Error: migrate-v2 needs --prefix");
-        assertThat(run("migrate-v2 --prefix /").err()).endsWith("start it with --enable-v2\n");
+        assertThat(run("migrate-v2 --prefix /").err()).endsWith("start the server with --enable-v2\n");
         assertThat(run("migrate-v2 --prefix / --source-endpoints 127.0.0.1:1").err())
                 .hasLineCount(1)
                 .startsWith("Error: cannot read the v2 keys: ")

@@ -126,7 +126,8 @@ final class V2ClientTest {
     void a_server_without_the_v2_api_causes_a_hint() throws Exception {
         String notFound = "HTTP/1.1 404 Not Found\r\n\r\n404 page not found\n";
         try (ScriptedServer server = new ScriptedServer(notFound, notFound)) {
-            assertThat(run("--endpoints " + server.url() + " ls").err()).endsWith("start it with --enable-v2\n");
+            assertThat(run("--endpoints " + server.url() + " ls").err())
+                    .endsWith("start the server with --enable-v2\n");
         }
     }
 
@@ -138,7 +139,7 @@ final class V2ClientTest {
         try (ScriptedServer server = new ScriptedServer(EVENT)) {
             ProgramResult result =
                     run("--no-sync -u root:s3cret --ca-file " + authority + " --endpoints " + server.url() + " get /a");
-            assertThat(result.err()).contains("the password isn't sent");
+            assertThat(result.err()).contains("the password is not sent");
             assertThat(server.requests).isEmpty();
         }
     }

@@ -49,7 +49,7 @@ final class DataDirCheckTest {
             store.flush();
         }
         check.run(ProgressLine.disabled());
-        assertThat(diagnosis.toText(true)).contains("CRITICAL  The member can't trust its files", "for alarms");
+        assertThat(diagnosis.toText(true)).contains("CRITICAL  The member's files are damaged", "for alarms");
     }
 
     @Test

@@ -196,9 +196,10 @@ class MigrationTest extends ProcessFixture {
         startLoad(all.get(0));
 
         assertThat(push(1, "shop.days: [2", "--canary 1")).contains("stock.yml: line 1");
-        assertThat(push(1, "shop.days: two", "--canary 1")).contains("has refused it: config/stock.yml: shop.days");
+        assertThat(push(1, "shop.days: two", "--canary 1"))
+                .contains("rejected the change: config/stock.yml: shop.days");
         assertThat(push(1, "shop.days: 2\nshop.closed: true", "--canary 1"))
-                .contains("has become unhealthy", "and are healthy");
+                .contains("has become unhealthy", "the canaries are healthy");
         assertThat(all).filteredOn(each -> hasApplied(each.program)).hasSize(1);
         assertThat(answers)
                 .filteredOn(answer -> !answer.endsWith(" 1"))
@@ -208,7 +209,7 @@ class MigrationTest extends ProcessFixture {
         Path routes = Files.writeString(
                 files.resolve("gateway.yml"),
                 "spring.cloud.gateway.server.webflux.routes: [{id: a, uri: 'lb://stock', predicates: [Pth=/a]}]");
-        assertThat(push(1, "shop.days: 1", "--canary 1")).contains("has refused it", "Pth");
+        assertThat(push(1, "shop.days: 1", "--canary 1")).contains("rejected the change", "Pth");
         Files.delete(routes);
 
         assertThat(push(0, "shop.days: 3", "--canary 1 --canary-time 2s")).contains("Published version 2");

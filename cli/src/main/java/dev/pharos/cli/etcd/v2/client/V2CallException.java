@@ -17,7 +17,7 @@ public final class V2CallException extends RuntimeException {
         UNREACHABLE,
         /** An endpoint was reached, but gave no complete response, or one with a server error. */
         UNAVAILABLE,
-        /** A server refused the request, or its response isn't one of the v2 API. */
+        /** A server rejected the request, or its response isn't one of the v2 API. */
         REJECTED
     }
 
@@ -71,7 +71,7 @@ public final class V2CallException extends RuntimeException {
         if (!isUntrusted || !hint.isEmpty()) {
             return this;
         }
-        String advice = "Hint: the certificate of the server isn't trusted; name the file of its CA with " + flag;
+        String advice = "Hint: the server's certificate is not trusted; specify its CA file with " + flag;
         return new V2CallException(kind, text(), errors, advice, true, errorCode, storeIndex);
     }
 

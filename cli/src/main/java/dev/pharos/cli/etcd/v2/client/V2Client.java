@@ -27,14 +27,14 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of the v2 HTTP API. It stays with one endpoint, and moves to the next if that fails. A read is repeated
- * there; a write only if no connection came about, because otherwise it may have taken effect. Not thread-safe: another
- * thread needs a {@link #copy}.
+ * A client of the v2 HTTP API. It stays with one endpoint, and moves to the next if that fails. A read is retried
+ * there. A write is retried only if no connection was established, because otherwise it may have taken effect. Not
+ * thread-safe: another thread needs a {@link #copy}.
  */
 public final class V2Client implements AutoCloseable {
     private static final String DEADLINE_EXCEEDED = "context deadline exceeded";
     private static final String OUTCOME_UNKNOWN =
-            "Hint: the change may have taken effect, so it was not sent again; check before you repeat it";
+            "Hint: the change may have taken effect, so it was not retried; check the result before you retry";
 
     private final V2ClientOptions options;
     private final String authorization;
@@ -263,7 +263,7 @@ public final class V2Client implements AutoCloseable {
             return connection;
         }
         if (requiresTls && !V2Connection.isSecure(endpoint)) {
-            throw new DialException(endpoint, new IOException("the password isn't sent without TLS; use https://"));
+            throw new DialException(endpoint, new IOException("the password is not sent without TLS; use https://"));
         }
         close();
         V2Connection opened = new V2Connection(endpoint);
@@ -324,7 +324,7 @@ public final class V2Client implements AutoCloseable {
         }
     }
 
-    /** No connection came about. The message has the wording of Go. */
+    /** No connection could be established. The message has the wording of Go. */
     private static final class DialException extends IOException {
         private static final long serialVersionUID = 1;
 

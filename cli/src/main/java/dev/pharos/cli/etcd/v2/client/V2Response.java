@@ -10,8 +10,8 @@ import java.util.Optional;
  */
 public record V2Response(int status, long storeIndex, String body) {
     private static final int NOT_FOUND = 404;
-    private static final String NO_V2_API = "Hint: this URL has no v2 API; use the client port of the server, not its"
-            + " peer port, and start it with --enable-v2";
+    private static final String NO_V2_API = "Hint: this URL has no v2 API;"
+            + " use the client port of the server, not its peer port, and start the server with --enable-v2";
 
     public boolean isSuccess() {
         return status / 100 == 2;

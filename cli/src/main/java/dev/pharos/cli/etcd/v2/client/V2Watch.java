@@ -23,7 +23,7 @@ public final class V2Watch {
     private final String key;
     private final Scope scope;
 
-    /** The first index that is of interest; 0 until a server has told the current one. */
+    /** The first index that is of interest; 0 until a server has reported the current index. */
     private long nextIndex;
 
     /**
