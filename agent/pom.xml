@@ -13,7 +13,7 @@
   <artifactId>pharos-agent</artifactId>
 
   <name>Pharos Agent</name>
-  <description>A process for each machine: an etcd endpoint, DNS for services, and registration for other programs.</description>
+  <description>A per-machine agent: an etcd endpoint, DNS for services, and registration of local services.</description>
 
   <properties>
     <is.program>true</is.program>

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Shows the health, the metrics and the registrations of the agent. It has no users, so it only listens on loopback.
+ * Serves the agent's health, metrics and registrations. The API has no authentication, so it only listens on loopback.
  * Thread-safe.
  */
 final class AgentApi implements AutoCloseable {
@@ -54,8 +54,8 @@ final class AgentApi implements AutoCloseable {
     /**
      * What the API shows.
      *
-     * @param files the definitions of the operator
-     * @param registered gives those that have come through Consul's API
+     * @param files the service definition files
+     * @param registered supplies the services that were registered through the Consul API
      * @param sites the services of this agent's own site, and its links
      */
     record Sources(
@@ -67,24 +67,25 @@ final class AgentApi implements AutoCloseable {
 
         /** Declares the metrics of the agent's state. Call it once. */
         void addMetrics() {
-            metrics.add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds);
+            metrics.add("registry_age_seconds", "Seconds since the registry last responded.", this::registryAgeSeconds);
             metrics.add(
                     "rejections",
-                    "Registrations and reads that the cluster refuses.",
+                    "Registrations and reads of the agent that the cluster currently rejects.",
                     () -> rejections().size());
             metrics.add(
                     "definitions_with_problems",
-                    "Service definitions that are invalid, or can't be registered.",
-                    this::troubledDefinitions);
+                    "Service definitions that are invalid or cannot be registered.",
+                    this::definitionsWithProblems);
         }
 
-        /** Returns what the cluster refuses the agent's own user. No other user may make the agent look unhealthy. */
+        /** Returns the rejections of the agent's own user only, so other users cannot make the agent look unhealthy. */
         private List<String> rejections() {
             List<String> rejections = new ArrayList<>();
             sites.local()
                     .followed()
                     .rejection()
-                    .ifPresent(reason -> rejections.add("the registry refuses the agent: " + reason));
+                    .ifPresent(
+                            reason -> rejections.add("the cluster denies the agent access to the registry: " + reason));
             files.statuses().stream()
                     .filter(status -> status.state().equals("rejected"))
                     .forEach(status -> rejections.add(status.label() + ": " + status.problem()));
@@ -97,7 +98,7 @@ final class AgentApi implements AutoCloseable {
             return age.equals(DnsZone.NEVER_FILLED) ? Double.POSITIVE_INFINITY : (double) age.toSeconds();
         }
 
-        private double troubledDefinitions() {
+        private double definitionsWithProblems() {
             return (double) Stream.concat(files.statuses().stream(), registered.get().stream())
                     .filter(status -> !status.problem().isEmpty())
                     .count();
@@ -111,7 +112,8 @@ final class AgentApi implements AutoCloseable {
      */
     AgentApi(InetSocketAddress address, Sources sources) throws IOException {
         if (!address.getAddress().isLoopbackAddress()) {
-            throw new IOException("the API has no users, so it only listens on loopback addresses such as 127.0.0.1");
+            throw new IOException(
+                    "this API has no authentication, so it only listens on a loopback address such as 127.0.0.1");
         }
         this.sources = sources;
         this.server = new HttpService(
@@ -126,8 +128,8 @@ final class AgentApi implements AutoCloseable {
             default ->
                 Reply.text(
                         404,
-                        "this API has GET /health, /metrics and /v1/services; programs register with a"
-                                + " file, or at --consul-addr");
+                        "not found; this API serves GET /health, /metrics and /v1/services. To register a service,"
+                                + " add a file to --services-dir or use the Consul API at --consul-addr");
         };
     }
 
@@ -162,10 +164,10 @@ final class AgentApi implements AutoCloseable {
         }
         Duration age = sources.sites().local().age();
         if (age.equals(DnsZone.NEVER_FILLED)) {
-            return Reply.text(503, "the registry has not answered yet");
+            return Reply.text(503, "the registry has not responded yet");
         }
         return age.compareTo(DnsResponder.STALE_AFTER) > 0
-                ? Reply.text(503, "the registry last answered " + age.toSeconds() + " s ago")
+                ? Reply.text(503, "the registry last responded " + age.toSeconds() + " s ago")
                 : Reply.text(200, staleCopies().orElse("ok"));
     }
 

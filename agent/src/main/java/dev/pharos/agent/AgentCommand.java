@@ -26,7 +26,7 @@ interface AgentCommand {
     /**
      * Starts to serve, until the result is closed. If that fails, nothing is left running.
      *
-     * @throws IOException if a folder or an address can't be used; the message says what to do
+     * @throws IOException if a directory or an address can't be used; the message says what to do
      * @throws IllegalArgumentException if an option is invalid
      */
     AgentLifecycle start() throws IOException;
@@ -70,7 +70,8 @@ interface AgentCommand {
             // Like etcd, it shows its usage if the word "start" is missing.
             flags = isStart ? arguments.subList(2, arguments.size()) : arguments.subList(1, arguments.size());
             if (!isStart && !flags.equals(List.of("-h")) && !flags.equals(List.of("--help")) && !flags.isEmpty()) {
-                throw new IllegalArgumentException("write \"" + arguments.get(0) + " start\" before the flags");
+                throw new IllegalArgumentException(
+                        "missing subcommand; write \"" + arguments.get(0) + " start\" before the flags");
             }
             flags = isStart ? flags : List.of("--help");
         }
@@ -81,7 +82,7 @@ interface AgentCommand {
     private static Name parseDomain(String text) {
         return DnsRecords.parseName(text)
                 .filter(name -> !name.equals(Name.root))
-                .orElseThrow(() -> new TypeConversionException("\"" + text + "\" is not a domain"));
+                .orElseThrow(() -> new TypeConversionException("\"" + text + "\" is not a valid domain name"));
     }
 
     private static Duration parseDuration(String text) {
@@ -107,7 +108,7 @@ interface AgentCommand {
         @Mixin
         final EndpointFlags endpoint = new EndpointFlags();
 
-        @Option(names = "--data-dir", paramLabel = "DIR", description = "keeps the certificate of --auto-tls")
+        @Option(names = "--data-dir", paramLabel = "DIR", description = "directory for the --auto-tls certificate")
         Path dataDir = Path.of("default.proxy");
 
         @Override
@@ -131,14 +132,14 @@ interface AgentCommand {
         @Mixin
         final DynamicOptions cluster = ClusterFlags.optionsFor(ConnectionFlags.LOCATION);
 
-        @Option(names = "--listen-addr", paramLabel = "HOST:PORT", description = "address for clients")
+        @Option(names = "--listen-addr", paramLabel = "HOST:PORT", description = "address for client connections")
         String address = EndpointFlags.DEFAULT_ADDRESS;
 
         @Option(
                 names = "--retry-delay",
                 paramLabel = "TIME",
                 defaultValue = "1m",
-                description = "how long to avoid a member that failed")
+                description = "how long to avoid a member after a failed connection attempt")
         Duration retryDelay = Duration.ZERO;
 
         @Option(names = "--trusted-ca-file", hidden = true)
@@ -150,13 +151,15 @@ interface AgentCommand {
             if (EndpointFlags.given(authorities).isPresent()) {
                 AgentLifecycle.LOG.log(
                         System.Logger.Level.WARNING,
-                        "--trusted-ca-file has no effect; the clients check the members' certificates");
+                        "--trusted-ca-file has no effect: the gateway forwards TLS unchanged, so the clients verify"
+                                + " the members' certificates");
             }
             List<SrvRecord> targets = ClusterFlags.members(cluster).stream()
                     .map(member -> {
                         Endpoint endpoint = Endpoint.parse(member.url());
                         if (endpoint.path().isPresent()) {
-                            throw new IllegalArgumentException("the gateway needs HOST:PORT, not " + endpoint);
+                            throw new IllegalArgumentException("cannot forward to " + endpoint
+                                    + ": the gateway only supports HOST:PORT endpoints");
                         }
                         return new SrvRecord(member.priority(), member.weight(), endpoint.port(), endpoint.host());
                     })

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The listeners and other parts of a running program. It closes them in the reverse order of their start. */
+/** The listeners and other components of a running agent, which are closed in reverse start order. */
 final class AgentLifecycle implements AutoCloseable {
     static final System.Logger LOG = System.getLogger(AgentLifecycle.class.getName());
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[?(.*?)]?:)?(\\d{1,5})");
@@ -55,9 +55,7 @@ final class AgentLifecycle implements AutoCloseable {
         return part;
     }
 
-    /**
-     * Returns the address of a flag; empty for {@code off}. A port alone is on loopback, and {@code :PORT} everywhere.
-     */
+    /** Parses an address flag; empty for {@code off}. A bare port means loopback, and {@code :PORT} all interfaces. */
     static Optional<InetSocketAddress> parseAddress(String flag, String text) {
         if (text.equals("off")) {
             return Optional.empty();
@@ -88,7 +86,7 @@ final class AgentLifecycle implements AutoCloseable {
             own(listener.open(address.get()));
         } catch (IOException unusable) {
             throw new IOException(
-                    "can't serve " + protocol + " at " + text + " (" + unusable.getMessage() + "); choose another "
+                    "cannot serve " + protocol + " at " + text + " (" + unusable.getMessage() + "); choose another "
                             + flag,
                     unusable);
         }
@@ -98,22 +96,24 @@ final class AgentLifecycle implements AutoCloseable {
     /**
      * Opens the etcd endpoint.
      *
-     * @param client becomes a part; nothing else should use it, because the endpoint runs on its event loop
+     * @param client is closed with the agent; nothing else should use it, because the endpoint runs on its event loop
      */
     EtcdProxy openEndpoint(EndpointFlags flags, String address, Client client, Path dataDir) throws IOException {
         own(client);
         InetSocketAddress socket = parseAddress("--listen-addr", address)
-                .orElseThrow(() -> new IllegalArgumentException("with --listen-addr off, there is nothing to serve"));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "--listen-addr must be HOST:PORT; off is not allowed for this command"));
         if (client.endpoints().stream().anyMatch(member -> isAt(member, socket))) {
             throw new IllegalArgumentException(
-                    "the agent would forward to itself: --endpoints, or ETCDCTL_ENDPOINTS, has " + address
-                            + "; name the members there, or choose another --listen-addr");
+                    "the agent would forward to itself: --endpoints or ETCDCTL_ENDPOINTS contains " + address
+                            + "; list the cluster members instead, or choose another --listen-addr");
         }
         Optional<ProxyTls> tls = flags.tls(dataDir, socket);
         if (tls.isEmpty() && !socket.getAddress().isLoopbackAddress()) {
             LOG.log(
                     Level.WARNING,
-                    "{0} can be reached from the network without TLS; add --cert-file and --key-file",
+                    "the etcd endpoint at {0} is reachable from the network without TLS; add --cert-file and"
+                            + " --key-file",
                     address);
         }
         flags.ignoredFlags().forEach(line -> LOG.log(Level.WARNING, line));
@@ -122,7 +122,7 @@ final class AgentLifecycle implements AutoCloseable {
         String metricsUrl = EndpointFlags.given(flags.metricsUrl).orElse("off");
         boolean isSecure = metricsUrl.startsWith("https://");
         if (isSecure && tls.isEmpty()) {
-            throw new IllegalArgumentException("--metrics-addr with https:// needs --cert-file and --key-file");
+            throw new IllegalArgumentException("--metrics-addr with https:// requires --cert-file and --key-file");
         }
         listen(
                 "/health and /metrics",
@@ -157,7 +157,7 @@ final class AgentLifecycle implements AutoCloseable {
             try {
                 parts.pop().close();
             } catch (Exception failure) {
-                LOG.log(Level.WARNING, "a part of the agent didn't stop cleanly", failure);
+                LOG.log(Level.WARNING, "a component of the agent did not stop cleanly", failure);
             }
         }
     }

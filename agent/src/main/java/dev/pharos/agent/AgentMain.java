@@ -21,7 +21,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * The main class of {@code bin/pharos agent}. It exits with 1 if it can't start, and with 2 for a wrong command line.
  */
 public final class AgentMain {
-    /** A field, because a logger that nothing refers to loses its level. */
+    /** Held in a field, because an unreferenced logger is garbage-collected and loses its level. */
     private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
 
     private AgentMain() {}
@@ -38,7 +38,7 @@ public final class AgentMain {
             if (commandLine.isVersionHelpRequested()) {
                 exit(0, FileDescriptor.out, BuildInfo.current().line());
             }
-            AgentLifecycle.LOG.log(System.Logger.Level.INFO, "starting the agent of Pharos {0}", BuildInfo.current());
+            AgentLifecycle.LOG.log(System.Logger.Level.INFO, "starting the Pharos agent {0}", BuildInfo.current());
             AgentLifecycle agent = commandLine.<AgentCommand>getCommand().start();
             Runtime.getRuntime().addShutdownHook(new Thread(agent::close, "shutdown"));
             Systemd.notifyReady();
@@ -51,9 +51,9 @@ public final class AgentMain {
                     // What follows an unknown option, such as --password, may be a secret.
                     "pharos agent: " + String.valueOf(unknown.getMessage()).replaceFirst("(?s)(=|', ').*", "'")
                             + (similar.isEmpty() ? "" : "; did you mean " + similar + "?")
-                            + "\n--help lists the options.");
+                            + "\nSee --help for the options.");
         } catch (ParameterException | IllegalArgumentException invalid) {
-            exit(2, FileDescriptor.err, "pharos agent: " + invalid.getMessage() + "\n--help lists the options.");
+            exit(2, FileDescriptor.err, "pharos agent: " + invalid.getMessage() + "\nSee --help for the options.");
         } catch (IOException failure) {
             exit(1, FileDescriptor.err, "pharos agent: " + failure.getMessage());
         }

@@ -15,53 +15,55 @@ import picocli.CommandLine.Option;
 @Command(
         name = "pharos agent",
         description = {
-            "Serves DNS and the APIs of etcd, Consul and Eureka, and registers programs; see docs/use/agent.md.",
-            "\"pharos agent grpc-proxy start\" and \"pharos agent gateway start\" replace those commands of etcd."
+            "Serves DNS and the APIs of etcd, Consul and Eureka, and registers local services; see docs/use/agent.md.",
+            "\"pharos agent grpc-proxy start\" and \"pharos agent gateway start\" replace etcd's two proxies."
         })
 final class AgentOptions implements AgentCommand {
     @Mixin
     final ClusterFlags cluster = new ClusterFlags();
 
-    @Option(names = "--folder", paramLabel = "NAME", description = "first part of the registry's keys")
-    String folder = "discovery";
+    @Option(names = "--folder", paramLabel = "PREFIX", description = "key prefix of the service registry")
+    String registryPrefix = "discovery";
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "keeps the last known registry, and the services of Consul's API")
+            description =
+                    "directory for the local copy of the registry and for services registered through the Consul API")
     Path dataDir = Path.of("default.agent");
 
     @Option(
             names = "--copy-up-to",
             paramLabel = "KEYS",
-            description = "of a larger registry, only the services that DNS is asked for are followed")
+            description =
+                    "maximum number of keys for a full copy of the registry; above it, services are loaded on demand")
     int maxCopiedKeys = 5000;
 
     @Option(
             names = "--services-dir",
             paramLabel = "DIR",
-            description = "files that define the services of this machine")
+            description = "directory with the service definition files of this machine")
     Path servicesDir = Path.of("/etc/pharos/services.d");
 
     @Option(
             names = "--advertise-host",
             paramLabel = "HOST",
-            description = "address of those services; detected by default")
+            description = "address under which local services are registered; detected by default")
     @Nullable
     String advertiseHost;
 
-    @Option(names = "--node", paramLabel = "NAME", description = "name of this machine; its host name by default")
+    @Option(names = "--node", paramLabel = "NAME", description = "node name of this machine; the host name by default")
     @Nullable
     String node;
 
-    @Option(names = "--zone", paramLabel = "NAME", description = "zone of the services that name none")
+    @Option(names = "--zone", paramLabel = "NAME", description = "default zone of local services")
     @Nullable
     String zone;
 
     @Option(
             names = "--http-addr",
             paramLabel = "HOST:PORT",
-            description = "loopback address for health and metrics, or off")
+            description = "loopback address for /health, /metrics and /v1/services, or off")
     String httpAddress = "127.0.0.1:23780";
 
     @Mixin
@@ -75,62 +77,59 @@ final class AgentOptions implements AgentCommand {
             split = ",",
             paramLabel = "DOMAIN",
             defaultValue = "pharos",
-            description = "domains of the services, such as pharos,consul")
+            description = "DNS domains under which services are served, such as pharos,consul")
     List<Name> domains = List.of();
 
     @Option(
             names = "--site",
             paramLabel = "NAME",
-            description = "name of this cluster's site; with it, DNS also serves the sites that it imports")
+            description = "name of this cluster's site; required to import other sites and to serve their services")
     @Nullable
     String site;
 
     @Mixin
     final ImportFlags imports = new ImportFlags();
 
-    @Option(
-            names = "--dns-ttl",
-            paramLabel = "TIME",
-            defaultValue = "0s",
-            description = "how long resolvers may keep an answer")
+    @Option(names = "--dns-ttl", paramLabel = "TIME", defaultValue = "0s", description = "TTL of DNS answers")
     Duration ttl = Duration.ZERO;
 
     @Option(
             names = "--dns-negative-ttl",
             paramLabel = "TIME",
             defaultValue = "5s",
-            description = "how long they may keep that there is none")
+            description = "TTL of negative DNS answers, such as NXDOMAIN")
     Duration negativeTtl = Duration.ZERO;
 
     @Option(
             names = "--dns-max-stale",
             paramLabel = "TIME",
             defaultValue = "24h",
-            description = "how long DNS, Consul's and Eureka's API answer while the cluster is away")
+            description =
+                    "how long DNS and the Consul and Eureka APIs use the local copy while the cluster is unavailable")
     Duration maxStale = Duration.ZERO;
 
-    @Option(names = "--dns-answer-limit", paramLabel = "NUMBER", description = "most instances in one answer")
+    @Option(names = "--dns-answer-limit", paramLabel = "NUMBER", description = "maximum instances per DNS answer")
     int answerLimit = DnsOptions.MAX_ANSWERS;
 
-    @Option(names = "--dns-only-passing", description = "leave out instances that are warming or degraded")
+    @Option(names = "--dns-only-passing", description = "exclude warming and degraded instances from DNS answers")
     boolean isOnlyPassing;
 
     @Option(
             names = "--skydns-domain",
             split = ",",
             paramLabel = "DOMAIN",
-            description = "domains to answer from the keys of SkyDNS and CoreDNS")
+            description = "DNS domains to serve from keys in the format of SkyDNS and CoreDNS")
     @Nullable
     List<Name> skyDnsDomains;
 
     @Option(
             names = "--skydns-publish",
             paramLabel = "DOMAIN",
-            description = "write the services to those keys, as SERVICE.DOMAIN")
+            description = "publish the services as SkyDNS keys, named SERVICE.DOMAIN")
     @Nullable
     Name skyDnsPublished;
 
-    @Option(names = "--skydns-path", paramLabel = "PREFIX", description = "first part of those keys")
+    @Option(names = "--skydns-path", paramLabel = "PREFIX", description = "prefix of the SkyDNS keys")
     String skyDnsPath = "/skydns";
 
     @Mixin

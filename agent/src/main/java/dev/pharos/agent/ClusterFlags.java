@@ -22,24 +22,24 @@ final class ClusterFlags {
             names = "--endpoints-auto-sync-interval",
             paramLabel = "TIME",
             defaultValue = "0s",
-            description = "how often to learn new members; 0s for never")
+            description = "how often to update the endpoints from the member list; 0s disables this")
     Duration syncInterval = Duration.ZERO;
 
     @Option(
             names = "--dial-keepalive-time",
             paramLabel = "TIME",
             defaultValue = "10s",
-            description = "how often to ping the member; 0s for never")
+            description = "how often to ping the connected member; 0s disables pings")
     Duration pingInterval = Duration.ZERO;
 
     @Option(
             names = "--dial-keepalive-timeout",
             paramLabel = "TIME",
             defaultValue = "5s",
-            description = "how long to wait for its answer")
+            description = "how long to wait for the member to respond to a ping")
     Duration pingTimeout = Duration.ZERO;
 
-    @Option(names = "--max-recv-bytes", paramLabel = "BYTES", description = "largest response of the cluster")
+    @Option(names = "--max-recv-bytes", paramLabel = "BYTES", description = "maximum size of a cluster response")
     int maxResponseBytes = Integer.MAX_VALUE;
 
     boolean hasCertificate() {
@@ -66,7 +66,7 @@ final class ClusterFlags {
         return (syncInterval.isZero() ? builder : builder.autoSyncInterval(syncInterval)).build();
     }
 
-    /** Creates a client for the calls of others, which may have passwords and tokens even if the agent has no user. */
+    /** Creates a client for forwarded calls, which may carry passwords and tokens even if the agent has no user. */
     Client connectForProxy(String urls) {
         return connectForProxy(urls, maxResponseBytes);
     }
@@ -76,8 +76,9 @@ final class ClusterFlags {
                 && Stream.of(urls.split(",", -1))
                         .filter(url -> !url.isBlank())
                         .anyMatch(url -> Endpoint.parse(url.strip()).scheme() == Endpoint.Scheme.HTTP)) {
-            throw new IllegalArgumentException("TLS options are set, but the logins of callers would be sent without"
-                    + " TLS; change http:// to https:// in --endpoints, or remove the TLS options");
+            throw new IllegalArgumentException(
+                    "TLS options are set, but the credentials of clients would be sent without"
+                            + " TLS; change http:// to https:// in --endpoints, or remove the TLS options");
         }
         return connect(urls, maxBytes);
     }
@@ -92,7 +93,7 @@ final class ClusterFlags {
         return ConnectionFlags.of(options.given(), System.getenv());
     }
 
-    /** Returns the members. If DNS has none, that is no mistake in the command line, but an {@link IOException}. */
+    /** Returns the members. A failed SRV lookup is an {@link IOException}, not a usage error. */
     static List<ConnectionFlags.Member> members(DynamicOptions options) throws IOException {
         try {
             return values(options).members();

@@ -13,19 +13,20 @@ final class CompatibilityFlags {
     @Option(
             names = "--consul-addr",
             paramLabel = "HOST:PORT",
-            description = "address for Consul's API, such as 127.0.0.1:8500; with https://, it uses --cert-file")
+            description =
+                    "address for the Consul API, such as 127.0.0.1:8500; prefix https:// for TLS with --cert-file")
     String consulAddress = "off";
 
     @Option(
             names = "--eureka-addr",
             paramLabel = "HOST:PORT",
-            description = "address for Eureka's API, such as :8761; also with https://")
+            description = "address for the Eureka API, such as :8761; prefix https:// for TLS with --cert-file")
     String eurekaAddress = "off";
 
     @Option(
             names = "--default-token-file",
             paramLabel = "FILE",
-            description = "has NAME:PASSWORD of the user that stands for callers of these APIs who name none")
+            description = "file with NAME:PASSWORD of the user for Consul and Eureka requests without credentials")
     @Nullable
     Path defaultTokenFile;
 
@@ -33,8 +34,8 @@ final class CompatibilityFlags {
             names = "--allow-check-hosts",
             paramLabel = "HOST[:PORT]",
             split = ",",
-            description = "hosts that Consul's checks may call with any request; * for all hosts, and for redirects. By"
-                    + " default, a check may only read from the address of its instance")
+            description = "hosts to which Consul health checks may send any request; * allows all hosts and redirects."
+                    + " By default, a check may only read from the address of its instance")
     @Nullable
     List<String> checkHosts;
 
@@ -46,7 +47,7 @@ final class CompatibilityFlags {
         return !consulAddress.equals("off") || !eurekaAddress.equals("off");
     }
 
-    /** Returns an empty text if there is none. */
+    /** Returns an empty string if no token file is configured. */
     String defaultToken() throws IOException {
         if (defaultTokenFile == null) {
             return "";
@@ -56,8 +57,8 @@ final class CompatibilityFlags {
             token = Files.readString(defaultTokenFile).lines().findFirst().orElse("");
         } catch (IOException unreadable) {
             throw new IOException(
-                    "can't read the --default-token-file " + defaultTokenFile
-                            + "; check that it exists, and its permissions",
+                    "cannot read the --default-token-file " + defaultTokenFile
+                            + "; check that the file exists and is readable",
                     unreadable);
         }
         if (token.indexOf(':') < 1) {

@@ -39,110 +39,113 @@ final class EndpointFlags {
     @Option(
             names = "--follow",
             paramLabel = "PREFIX",
-            description = "answer reads of these keys from a local copy; repeatable")
+            description = "serve reads of this key prefix from a local copy; repeatable")
     @Nullable
     List<String> followed;
 
-    @Option(names = "--follow-max-bytes", paramLabel = "BYTES", description = "memory for the copy of one prefix")
+    @Option(names = "--follow-max-bytes", paramLabel = "BYTES", description = "memory limit per followed prefix")
     long maxViewBytes = AgentMemoryPlan.COPY_BYTES;
 
     @Option(
             names = "--max-shared-watches",
             paramLabel = "NUMBER",
-            description = "different watches that callers can share")
+            description = "maximum number of distinct watches that clients share")
     int maxSharedWatches = 1000;
 
-    @Option(names = "--namespace", paramLabel = "PREFIX", description = "put this before the keys of all callers")
+    @Option(names = "--namespace", paramLabel = "PREFIX", description = "prefix to add to the keys of all clients")
     @Nullable
     String namespace;
 
-    @Option(names = "--metrics-addr", paramLabel = "URL", description = "another address for /health and /metrics")
+    @Option(names = "--metrics-addr", paramLabel = "URL", description = "additional address for /health and /metrics")
     @Nullable
     String metricsUrl;
 
     @Option(
             names = "--advertise-client-url",
             paramLabel = "URL",
-            description = "answer member lists with this address instead of the members")
+            description = "address to return in member lists instead of the cluster members")
     @Nullable
     String advertisedUrl;
 
     @Option(
             names = "--resolver-prefix",
             paramLabel = "PREFIX",
-            description = "register that address there, and list all that are")
+            description = "register this proxy under the key prefix, and return all registered proxies in member lists")
     @Nullable
     String resolverPrefix;
 
-    @Option(names = "--resolver-ttl", paramLabel = "SECONDS", description = "how long that outlasts the agent")
+    @Option(names = "--resolver-ttl", paramLabel = "SECONDS", description = "TTL of the --resolver-prefix key")
     int resolverTtlSeconds = 60;
 
-    @Option(names = "--cert-file", paramLabel = "FILE", description = "certificate of the endpoint, for TLS")
+    @Option(names = "--cert-file", paramLabel = "FILE", description = "TLS server certificate of the agent")
     @Nullable
     String certificate;
 
-    @Option(names = "--key-file", paramLabel = "FILE", description = "key of that certificate")
+    @Option(names = "--key-file", paramLabel = "FILE", description = "private key for --cert-file")
     @Nullable
     String key;
 
-    @Option(names = "--trusted-ca-file", paramLabel = "FILE", description = "callers need a certificate from these CAs")
+    @Option(names = "--trusted-ca-file", paramLabel = "FILE", description = "require client certs from these CAs")
     @Nullable
     String clientAuthorities;
 
-    @Option(names = "--client-crl-file", paramLabel = "FILE", description = "revoked certificates of callers")
+    @Option(names = "--client-crl-file", paramLabel = "FILE", description = "revocation list for client certificates")
     @Nullable
     String revocationList;
 
-    @Option(names = "--auto-tls", description = "use TLS with a self-signed certificate, kept in --data-dir")
+    @Option(names = "--auto-tls", description = "use TLS with a self-signed certificate, stored in --data-dir")
     boolean isSelfSigned;
 
-    @Option(names = "--self-signed-cert-validity", paramLabel = "YEARS", description = "validity of that certificate")
+    @Option(
+            names = "--self-signed-cert-validity",
+            paramLabel = "YEARS",
+            description = "validity period of the --auto-tls certificate")
     int selfSignedYears = 1;
 
     @Option(
             names = "--listen-cipher-suites",
             split = ",",
             paramLabel = "NAME",
-            description = "cipher suites for TLS 1.2")
+            description = "allowed cipher suites for TLS 1.2")
     @Nullable
     List<String> cipherSuites;
 
-    @Option(names = "--tls-min-version", paramLabel = "VERSION", description = "TLS1.2 or TLS1.3")
+    @Option(names = "--tls-min-version", paramLabel = "VERSION", description = "minimum TLS version: TLS1.2 or TLS1.3")
     String minTlsVersion = "TLS1.2";
 
-    @Option(names = "--tls-max-version", paramLabel = "VERSION", description = "TLS1.2 or TLS1.3")
+    @Option(names = "--tls-max-version", paramLabel = "VERSION", description = "maximum TLS version: TLS1.2 or TLS1.3")
     String maxTlsVersion = "TLS1.3";
 
-    @Option(names = "--max-send-bytes", paramLabel = "BYTES", description = "largest request of a caller")
+    @Option(names = "--max-send-bytes", paramLabel = "BYTES", description = "maximum size of a client request")
     int maxRequestBytes = 16 << 20;
 
-    @Option(names = "--max-concurrent-streams", paramLabel = "NUMBER", description = "open calls of one connection")
+    @Option(names = "--max-concurrent-streams", paramLabel = "NUMBER", description = "maximum calls per connection")
     long maxCalls = Integer.MAX_VALUE;
 
     @Option(
             names = "--grpc-keepalive-min-time",
             paramLabel = "TIME",
             defaultValue = "5s",
-            description = "how often callers may ping")
+            description = "minimum interval between pings from a client")
     Duration minPingInterval = Duration.ZERO;
 
     @Option(
             names = "--grpc-keepalive-interval",
             paramLabel = "TIME",
             defaultValue = "2h",
-            description = "how often to ping silent callers; 0s for never")
+            description = "how often to ping idle clients; 0s disables pings")
     Duration pingInterval = Duration.ZERO;
 
     @Option(
             names = "--grpc-keepalive-timeout",
             paramLabel = "TIME",
             defaultValue = "20s",
-            description = "how long to wait for their answer")
+            description = "how long to wait for a client to respond to a ping")
     Duration pingTimeout = Duration.ZERO;
 
     @Option(
             names = {"--debug", "--experimental-enable-grpc-logging"},
-            description = "log each call of the endpoint")
+            description = "log each call to the etcd endpoint")
     boolean logsCalls;
 
     @Option(names = "--enable-pprof", hidden = true)
@@ -158,7 +161,7 @@ final class EndpointFlags {
     @Nullable
     String leasingPrefix;
 
-    /** etcd takes an empty text for a flag that isn't given. */
+    /** etcd treats a flag with an empty value as unset. */
     static Optional<String> given(@Nullable String flag) {
         return Optional.ofNullable(flag).filter(text -> !text.isEmpty());
     }
@@ -173,7 +176,7 @@ final class EndpointFlags {
             lines.add("--permit-without-stream has no effect; the agent pings a member only while calls are open");
         }
         if (wantsOrdering) {
-            lines.add("--experimental-serializable-ordering has no effect; use --follow for reads that don't go back");
+            lines.add("--experimental-serializable-ordering has no effect; use --follow for monotonic reads");
         }
         if (given(leasingPrefix).isPresent()) {
             lines.add("--experimental-leasing-prefix has no effect; use --follow for local reads");
@@ -218,20 +221,20 @@ final class EndpointFlags {
 
     Optional<ProxyTls> tls(Path dataDir, InetSocketAddress listenAddress) throws IOException {
         if (given(certificate).isPresent() != given(key).isPresent()) {
-            throw new IllegalArgumentException("give both --cert-file and --key-file, or neither");
+            throw new IllegalArgumentException("--cert-file and --key-file must be specified together");
         }
         if (given(revocationList).isPresent() && given(clientAuthorities).isEmpty()) {
-            throw new IllegalArgumentException("--client-crl-file needs --trusted-ca-file");
+            throw new IllegalArgumentException("--client-crl-file requires --trusted-ca-file");
         }
         if (given(certificate).isEmpty() && !isSelfSigned) {
             if (given(clientAuthorities).isPresent()) {
-                throw new IllegalArgumentException("--trusted-ca-file needs --cert-file and --key-file");
+                throw new IllegalArgumentException("--trusted-ca-file requires --cert-file and --key-file");
             }
             return Optional.empty();
         }
-        Path folder = dataDir.resolve("fixtures").resolve("proxy");
-        Path certificateFile = given(certificate).map(Path::of).orElse(folder.resolve("cert.pem"));
-        Path keyFile = given(key).map(Path::of).orElse(folder.resolve("key.pem"));
+        Path directory = dataDir.resolve("fixtures").resolve("proxy");
+        Path certificateFile = given(certificate).map(Path::of).orElse(directory.resolve("cert.pem"));
+        Path keyFile = given(key).map(Path::of).orElse(directory.resolve("key.pem"));
         if (given(certificate).isEmpty()) {
             int years = (int) requirePositive("--self-signed-cert-validity", selfSignedYears);
             selfSign(certificateFile, keyFile, listenAddress.getAddress(), years);
@@ -252,15 +255,15 @@ final class EndpointFlags {
         int max = TLS_VERSIONS.indexOf(given(maxTlsVersion).orElse("TLS1.3"));
         if (min < 0 || max < min) {
             throw new IllegalArgumentException(
-                    "--tls-min-version and --tls-max-version must be TLS1.2 or TLS1.3, in that order, not "
-                            + minTlsVersion + " and " + maxTlsVersion);
+                    "--tls-min-version and --tls-max-version must be TLS1.2 or TLS1.3, and the minimum must not"
+                            + " exceed the maximum; got " + minTlsVersion + " and " + maxTlsVersion);
         }
         return TLS_VERSIONS.subList(min, max + 1).stream()
                 .map(version -> version.replace("TLS", "TLSv"))
                 .toList();
     }
 
-    /** Creates a certificate for loopback and an address, unless there is one that hasn't expired. */
+    /** Creates a certificate for loopback and an address, unless an unexpired certificate exists. */
     private static void selfSign(Path certificate, Path key, InetAddress address, int years) throws IOException {
         if (Files.exists(certificate)
                 && PemFiles.loadCertificates(certificate)[0]

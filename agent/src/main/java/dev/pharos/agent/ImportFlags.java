@@ -25,41 +25,41 @@ final class ImportFlags {
     @Option(
             names = "--import",
             paramLabel = "SITE=URLS",
-            description = "copy the exported services of another site; repeatable, like the next flags")
+            description = "copy the exported services of another site; repeatable, as are the other SITE= flags")
     @Nullable
     List<String> sources;
 
     @Option(
             names = "--import-prefix",
             paramLabel = "SITE=PREFIX",
-            description = "also copy this configuration, such as a=config/")
+            description = "also copy the keys with this prefix from the site, such as a=config/")
     @Nullable
     List<String> prefixes;
 
-    @Option(names = "--import-user", paramLabel = "SITE=NAME", description = "user that reads there")
+    @Option(names = "--import-user", paramLabel = "SITE=NAME", description = "user for logging in to the site")
     @Nullable
     List<String> users;
 
-    @Option(names = "--import-password-file", paramLabel = "SITE=FILE", description = "file with its password")
+    @Option(names = "--import-password-file", paramLabel = "SITE=FILE", description = "password file for that user")
     @Nullable
     List<String> passwordFiles;
 
     @Option(
             names = "--import-token-file",
             paramLabel = "SITE=FILE",
-            description = "file with an auth token instead of a user")
+            description = "file with an auth token for the site, instead of --import-user")
     @Nullable
     List<String> tokenFiles;
 
-    @Option(names = "--import-cacert", paramLabel = "SITE=FILE", description = "CA certificates of the members there")
+    @Option(names = "--import-cacert", paramLabel = "SITE=FILE", description = "CA certificates of the site")
     @Nullable
     List<String> authorities;
 
-    @Option(names = "--import-cert", paramLabel = "SITE=FILE", description = "certificate of this agent for them")
+    @Option(names = "--import-cert", paramLabel = "SITE=FILE", description = "client certificate for the site")
     @Nullable
     List<String> certificates;
 
-    @Option(names = "--import-key", paramLabel = "SITE=FILE", description = "key of that certificate")
+    @Option(names = "--import-key", paramLabel = "SITE=FILE", description = "private key for --import-cert")
     @Nullable
     List<String> certificateKeys;
 
@@ -67,32 +67,33 @@ final class ImportFlags {
             names = "--import-max-stale",
             paramLabel = "TIME",
             defaultValue = "10m",
-            description = "how long imported services get calls while their link is broken")
+            description = "how long imported instances still receive calls while their link is broken")
     Duration maxStale = Duration.ZERO;
 
     @Option(
             names = "--import-max-bytes",
             paramLabel = "BYTES",
-            description = "largest copy of a site's services, or of one prefix")
+            description = "maximum size of the copy of a site's services, or of one imported prefix")
     long maxBytes = AgentMemoryPlan.COPY_BYTES;
 
     /** A site to import from, with a link for its services and one for each prefix. */
     record Import(ClientBuilder client, List<LinkOptions> links) {}
 
     /**
-     * Checks the flags, and returns what they say.
+     * Validates the flags, and returns the imports that they describe.
      *
-     * @param ownSite null if it has no name
+     * @param ownSite null if the agent's own site has no name
      * @throws IllegalArgumentException if they are invalid
      */
     List<Import> parse(@Nullable String ownSite, DiscoveryKeys registry, String agent) {
         Map<String, Map<String, String>> connections = new LinkedHashMap<>();
         forEach("--import", sources, (site, urls) -> {
-            require(ownSite != null, "--import needs --site, the name of this agent's own site");
-            require(!site.equals(ownSite), "a site can't import itself: --site and --import both name " + site);
+            require(ownSite != null, "--import requires --site, the name of this agent's own site");
+            require(!site.equals(ownSite), "a site cannot import itself: --site and --import both specify " + site);
             require(
                     connections.put(site, new HashMap<>(Map.of("endpoints", urls))) == null,
-                    "two sources have the name " + site + "; for several members, write --import " + site + "=URL,URL");
+                    "--import specifies the site " + site + " twice; for several members, use --import " + site
+                            + "=URL,URL");
         });
         BiConsumer<String, @Nullable List<String>> addFlag = (flag, values) -> forEach(
                 "--import-" + flag,
@@ -112,7 +113,7 @@ final class ImportFlags {
             List<String> others = of(site, imported, "prefix");
             others.forEach(other -> require(
                     !other.startsWith(prefix) && !prefix.startsWith(other),
-                    "--import-prefix " + site + "=" + prefix + " overlaps " + other + ", which is imported already"));
+                    "--import-prefix " + site + "=" + prefix + " overlaps " + other + ", which is already imported"));
             others.add(prefix);
         });
         return connections.entrySet().stream()
@@ -127,15 +128,15 @@ final class ImportFlags {
 
     private static ClientBuilder clientOf(String site, Map<String, String> flags) {
         ConnectionFlags connection = ConnectionFlags.of(flags, Map.of());
-        require(!connection.lacksPassword(), "--import-user needs --import-password-file " + site + "=FILE");
+        require(!connection.lacksPassword(), "--import-user requires --import-password-file " + site + "=FILE");
         // A login and a TLS handshake take several round trips.
         return connection.with("dial-timeout", "5s").builder();
     }
 
     private static <T> T of(String site, Map<String, T> bySite, String flag) {
         return Optional.ofNullable(bySite.get(site))
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "--import-" + flag + " names the site " + site + "; add --import " + site + "=URLS"));
+                .orElseThrow(() -> new IllegalArgumentException("--import-" + flag + " refers to the unknown site "
+                        + site + "; add --import " + site + "=URLS"));
     }
 
     private static void forEach(String flag, @Nullable List<String> values, BiConsumer<String, String> action) {
@@ -143,7 +144,7 @@ final class ImportFlags {
             String[] parts = text.split("=", 2);
             require(
                     parts.length == 2 && !parts[1].isEmpty(),
-                    flag + " needs a site and a value, as in " + flag + " a=...");
+                    flag + " requires a site and a value, as in " + flag + " a=...");
             action.accept(new SiteKeys(parts[0]).site(), parts[1]);
         }
     }

@@ -73,7 +73,7 @@ final class NodeAgent {
 
     private NodeAgent(AgentOptions options) {
         this.options = options;
-        this.keys = new DiscoveryKeys(options.folder);
+        this.keys = new DiscoveryKeys(options.registryPrefix);
     }
 
     /** Starts an agent, as {@link AgentCommand#start} describes. */
@@ -100,7 +100,7 @@ final class NodeAgent {
         startLinks(imports, client);
         List<DnsZone> zones = new ArrayList<>();
         options.domains.forEach(
-                domain -> zones.add(new ServiceZone(domain, sites, options.dns(), failing::reasonAgainst)));
+                domain -> zones.add(new ServiceZone(domain, sites, options.dns(), failing::failureReason)));
         zones.addAll(openSkyDns(client, index));
         InetAddress ownAddress = dnsAddress
                 .map(InetSocketAddress::getAddress)
@@ -127,13 +127,13 @@ final class NodeAgent {
         repeat(timer, files::scan, 0, 1, TimeUnit.SECONDS);
         LOG.log(
                 System.Logger.Level.INFO,
-                "started for the cluster at {0}; the services in {1} will be registered as {2}",
+                "started for the cluster at {0}; the services defined in {1} will be registered with the address {2}",
                 urls,
-                options.servicesDir + (Files.isDirectory(options.servicesDir) ? "" : ", which doesn't exist yet,"),
+                options.servicesDir + (Files.isDirectory(options.servicesDir) ? "" : ", which does not exist yet,"),
                 host);
     }
 
-    /** Returns the services of Consul's API, if that is on. */
+    /** Returns the services registered through the Consul API; empty if that API is disabled. */
     private Optional<LocalServices> openCompatibilityApis(
             String urls, SiteIndexes sites, Client client, String host, DiscoveryClient discovery) throws IOException {
         CompatibilityServer.Registry registry = new CompatibilityServer.Registry(
@@ -146,7 +146,7 @@ final class NodeAgent {
         Optional<LocalServices> registered = options.compatibility.consulAddress.equals("off")
                 ? Optional.empty()
                 : Optional.of(own(new LocalServices(
-                        new LocalServices.Place(nodeName(), host, sites.name(), zone(), savedDir()),
+                        new LocalServices.Location(nodeName(), host, sites.name(), zone(), savedDir()),
                         options.compatibility.checkPolicy(),
                         new LocalServices.Clients(discovery, callers, keys),
                         failing,
@@ -164,18 +164,18 @@ final class NodeAgent {
             throws IOException {
         String name = product.toLowerCase(Locale.ROOT);
         String flag = "--" + name + "-addr";
-        parts.listen(product + "'s API", flag, url.replaceFirst("^https?://", ""), address -> {
+        parts.listen("the " + product + " API", flag, url.replaceFirst("^https?://", ""), address -> {
             Optional<ProxyTls> tls = url.startsWith("https://")
                     ? Optional.of(options.endpoint
                             .tls(options.dataDir, address)
                             .orElseThrow(() -> new IllegalArgumentException(
-                                    flag + " with https:// needs --cert-file and --key-file")))
+                                    flag + " with https:// requires --cert-file and --key-file")))
                     : Optional.empty();
             if (tls.isEmpty() && !address.getAddress().isLoopbackAddress()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "{0} can be reached from the network without TLS; unless the cluster has users, all"
-                                + " who reach it may change everything there",
+                        "{0} is reachable from the network without TLS; unless the cluster has authentication"
+                                + " enabled, every client has full write access",
                         flag);
             }
             return server.listen(name, address, connection -> tls.ifPresent(secure -> secure.install(connection)), api);
@@ -185,11 +185,12 @@ final class NodeAgent {
     private void openHttp(AgentApi.Sources sources) throws IOException {
         sources.addMetrics();
         parts.listen("HTTP", "--http-addr", options.httpAddress, address -> new AgentApi(address, sources));
-        sources.proxy().ifPresent(proxy -> proxy.serveAlso(metrics::text));
+        sources.proxy().ifPresent(proxy -> proxy.includeMetrics(metrics::text));
         if (sources.proxy().isEmpty()) {
             String url = EndpointFlags.given(options.endpoint.metricsUrl).orElse("off");
             if (url.startsWith("https://")) {
-                throw new IllegalArgumentException("--metrics-addr with https:// needs the etcd endpoint");
+                throw new IllegalArgumentException(
+                        "--metrics-addr with https:// requires the etcd endpoint; set --listen-addr, or use http://");
             }
             parts.listen(
                     "/metrics",
@@ -201,7 +202,8 @@ final class NodeAgent {
                             request -> CompletableFuture.completedFuture(
                                     request.path().equals("/metrics")
                                             ? HttpService.Reply.metrics(metrics.text())
-                                            : HttpService.Reply.text(404, "the only page here is /metrics"))));
+                                            : HttpService.Reply.text(
+                                                    404, "not found; this address only serves /metrics"))));
         }
     }
 
@@ -218,18 +220,22 @@ final class NodeAgent {
                     options.dataDir.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
         } catch (IOException unusable) {
             throw new IOException(
-                    "can't use " + options.dataDir + " (" + unusable + "); choose another --data-dir", unusable);
+                    "cannot use the data directory " + options.dataDir + " (" + unusable
+                            + "); choose another --data-dir",
+                    unusable);
         }
         if (lock.tryLock() == null) {
-            throw new IOException("another agent uses " + options.dataDir + "; stop it, or choose another --data-dir");
+            throw new IOException("another agent uses the data directory " + options.dataDir
+                    + "; stop that agent, or choose another --data-dir");
         }
     }
 
     private SiteIndexes openSites(Client client) throws IOException {
         if (options.maxCopiedKeys < 0) {
-            throw new IllegalArgumentException("--copy-up-to must not be negative; with 0, nothing is copied");
+            throw new IllegalArgumentException(
+                    "--copy-up-to must not be negative; use 0 to always load services on demand");
         }
-        // These list all services.
+        // SkyDNS publishing and the compatibility APIs list all services, so they need a full copy.
         int maxCopiedKeys = options.skyDnsPublished != null || options.compatibility.isOn()
                 ? Integer.MAX_VALUE
                 : options.maxCopiedKeys;
@@ -256,7 +262,7 @@ final class NodeAgent {
         parts.memory().budget().measure("links", links.size() * options.imports.maxBytes, heldBytes);
         metrics.addSamples(
                 "link_active",
-                "Whether this agent is the one that runs the link.",
+                "1 if this agent runs the link, 0 if it is on standby.",
                 () -> links.stream()
                         .map(link -> new ToolMetrics.Sample(
                                 Map.of(
@@ -283,7 +289,7 @@ final class NodeAgent {
                     client,
                     index.followed().catalog().orElseThrow(),
                     records,
-                    new SkyDnsPublisher.Target(path, options.skyDnsPublished, options.folder)));
+                    new SkyDnsPublisher.Target(path, options.skyDnsPublished, options.registryPrefix)));
         }
         return domains.stream()
                 .<DnsZone>map(domain -> new SkyDnsZone(domain, path, records, options.dns()))
@@ -303,22 +309,22 @@ final class NodeAgent {
     private Optional<EtcdProxy> openEndpoint(String urls) throws IOException {
         String address = options.endpoint.address;
         if (address == null) {
-            Optional<String> obstacle = findObstacleToDefaultEndpoint(urls);
-            obstacle.ifPresent(
-                    text -> LOG.log(System.Logger.Level.WARNING, "the etcd endpoint is off, because " + text));
-            address = obstacle.isPresent() ? "off" : EndpointFlags.DEFAULT_ADDRESS;
+            Optional<String> problem = findDefaultEndpointProblem(urls);
+            problem.ifPresent(
+                    text -> LOG.log(System.Logger.Level.WARNING, "the etcd endpoint is disabled because " + text));
+            address = problem.isPresent() ? "off" : EndpointFlags.DEFAULT_ADDRESS;
         }
         if (!address.equals("off")) {
             return Optional.of(parts.openEndpoint(
                     options.endpoint, address, options.cluster.connectForProxy(urls), options.dataDir));
         }
         if (options.endpoint.followed != null) {
-            throw new IllegalArgumentException("--follow needs the etcd endpoint; set --listen-addr to an address");
+            throw new IllegalArgumentException("--follow requires the etcd endpoint; set --listen-addr to an address");
         }
         return Optional.empty();
     }
 
-    private Optional<String> findObstacleToDefaultEndpoint(String urls) {
+    private Optional<String> findDefaultEndpointProblem(String urls) {
         String address = EndpointFlags.DEFAULT_ADDRESS;
         InetSocketAddress socket =
                 AgentLifecycle.parseAddress("--listen-addr", address).orElseThrow();
@@ -326,12 +332,13 @@ final class NodeAgent {
                 .map(Endpoint::parse)
                 .anyMatch(member -> AgentLifecycle.isAt(member, socket))) {
             return Optional.of(
-                    "--endpoints has a member at " + address + "; to turn it on, choose another --listen-addr");
+                    "--endpoints contains its address " + address + "; to enable it, choose another --listen-addr");
         }
         // A certificate may be all that protects a cluster.
         return options.cluster.hasCertificate()
-                ? Optional.of("every local program could connect with the certificate of the agent;"
-                        + " to allow that, add --listen-addr " + address)
+                ? Optional.of(
+                        "every local process could access the cluster with the agent's client certificate; to allow"
+                                + " this, add --listen-addr " + address)
                 : Optional.empty();
     }
 }

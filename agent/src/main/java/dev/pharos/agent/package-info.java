@@ -1,7 +1,7 @@
 /**
- * The program {@code pharos agent}: its commands, their options, and {@link NodeAgent}, which assembles it.
+ * The command {@code pharos agent}: its commands, their options, and {@link NodeAgent}, which assembles it.
  *
- * <p>It knows the cluster only through the client, so it also works with etcd.
+ * <p>It accesses the cluster only through the client, so it also works with etcd.
  *
  * <p>Threads: the main thread starts and stops the agent. The threads {@code timer} reread the definitions.
  */

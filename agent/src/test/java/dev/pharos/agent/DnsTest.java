@@ -121,8 +121,8 @@ class DnsTest {
         assertThat(String.join("\n", dns.lookUp("why.eu-1a.orders.service.pharos", Type.TXT)))
                 .contains(
                         "a: included, up",
-                        "b: left out, no tag, zone or version eu-1a",
-                        "d: left out, failing (disk full)",
+                        "b: excluded, no tag, zone or version eu-1a",
+                        "d: excluded, failing (disk full)",
                         "instances: 4");
         assertThat(dns.lookUp("why.orders.service.pharos", Type.A)).containsExactly("NOERROR");
         assertThat(dns.lookUp("why.nothing.service.pharos", Type.TXT)).contains("\"no such service is known\"");

@@ -12,14 +12,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ImportFlagsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            --import=a=h:1                                       | needs --site
+            --import=a=h:1                                       | requires --site
             --site=a --import=a=h:1                              | import itself
-            --site=b --import=a=h:1 --import=a=i:1               | two sources have the name a
-            --site=b --import=h:1                                | needs a site and a value
+            --site=b --import=a=h:1 --import=a=i:1               | specifies the site a twice
+            --site=b --import=h:1                                | requires a site and a value
             --site=b --import=A=h:1                              | use lowercase letters
             --site=b --import-prefix=a=config/                   | add --import a=URLS
             --site=b --import=a=h:1 --import-prefix=a=sites/c/   | never exported again
-            --site=b --import=a=h:1 --import-prefix=a=locks/x    | would not exclude anybody
+            --site=b --import=a=h:1 --import-prefix=a=locks/x    | cannot provide mutual exclusion
             --site=b --import=a=h:1 --import-prefix=a=disco      | overlaps discovery/
             --site=b --import=a=h:1 --import-user=a=b            | --import-password-file a=FILE
             """)

@@ -104,7 +104,7 @@ final class LinkTest {
         assertThat(b.read("sites/a/").keySet().stream().filter(key -> !key.startsWith(".link/")))
                 .containsExactly("config/colour", "discovery/orders/instances/10.0.0.1", "discovery/orders/settings");
         assertThat(b.link("a", SERVICES).orElseThrow().report().skipped())
-                .startsWith("discovery/orders/instances/bad can't be read");
+                .startsWith("discovery/orders/instances/bad cannot be decoded");
         assertThat(b.link("a", CONFIG).orElseThrow().report().skipped()).startsWith("config/lock/1 has a lease");
 
         long before = b.put("mark", "");
@@ -346,7 +346,7 @@ final class LinkTest {
             other.put("config/colour", "wrong");
             a.put("config/colour", "red");
             link("--import=self=" + b.endpoints(), "--import=both=" + a.endpoints() + "," + other.endpoints());
-            b.awaitProblem("self", SERVICES, "a site can't import itself");
+            b.awaitProblem("self", SERVICES, "a site cannot import itself");
             b.awaitProblem("both", SERVICES, "belong to different clusters");
             b.awaitCopy(a, CONFIG);
             b.stopAgents();

@@ -53,7 +53,7 @@ class OutageTest {
                 Set<List<String>> answers = new HashSet<>();
                 TestAgent.await(() -> {
                     answers.add(agent.lookUp(NAME, Type.A));
-                    assertThat(agent.explain(NAME)).contains("STALE_ANSWER", "last answered");
+                    assertThat(agent.explain(NAME)).contains("STALE_ANSWER", "last responded");
                 });
                 assertThat(answers).containsExactly(List.of("10.0.0.1"));
                 assertThat(agent.lookUp("new.service.pharos", Type.A)).containsExactly("SERVFAIL");
@@ -75,17 +75,17 @@ class OutageTest {
         AgentLifecycle fromDisk = agent.start(endpoint);
         try (fromDisk) {
             agent.awaitAnswer(NAME, Type.A, "10.0.0.1");
-            assertThat(agent.explain(NAME)).contains("last answered");
+            assertThat(agent.explain(NAME)).contains("last responded");
         }
         AgentLifecycle strict = agent.start(endpoint, "--dns-max-stale=15s");
         try (strict) {
-            TestAgent.await(() -> assertThat(agent.explain(NAME)).contains("last answered"));
+            TestAgent.await(() -> assertThat(agent.explain(NAME)).contains("last responded"));
             assertThat(agent.lookUp(NAME, Type.A)).containsExactly("SERVFAIL");
         }
         TestAgent fresh = TestAgent.in(agent.folder().resolve("fresh"));
         AgentLifecycle withoutCopy = fresh.start(endpoint);
         try (withoutCopy) {
-            assertThat(fresh.explain(NAME)).contains("has not answered yet");
+            assertThat(fresh.explain(NAME)).contains("has not responded yet");
             assertThat(fresh.lookUp(NAME, Type.A)).containsExactly("SERVFAIL");
         }
     }

@@ -289,7 +289,7 @@ final class ProxySecurityTest {
         issue("agent");
         assertThatThrownBy(() -> TestProxy.start("https://127.0.0.1:1,http://127.0.0.1:2", file("cacert", "ca.crt"))
                         .close())
-                .hasMessageContaining("the logins of callers would be sent without TLS");
+                .hasMessageContaining("the credentials of clients would be sent without TLS");
     }
 
     @Test
@@ -388,7 +388,7 @@ final class ProxySecurityTest {
                     agent.start(cluster.endpoint(), "--user=agent", "--password-file=" + password, "--follow=config/"));
 
             TestAgent.await(() -> assertThat(agent.call("GET", "/health", "").body())
-                    .contains("refuses --follow", "config/", "permission denied"));
+                    .contains("rejects reads for --follow", "config/", "permission denied"));
         }
     }
 }

@@ -91,7 +91,7 @@ class RegistrationTest {
             program.close();
             TestAgent.await(() -> assertThat(
                             agent.lookUp("why.legacy.service.pharos", Type.TXT).toString())
-                    .contains("left out, failing (tcp"));
+                    .contains("excluded, failing (tcp"));
             Files.delete(folder.resolve("services.d/renamed.yaml"));
             TestAgent.await(() -> assertThat(values).last().isEqualTo(""));
         }
@@ -185,7 +185,7 @@ class RegistrationTest {
                         .contains("this agent's check");
                 TestAgent.await(() ->
                         assertThat(agent.call("GET", "/health", "").body()).contains("orders", "space exceeded"));
-                assertThat(agent.call("GET", "/v1/services", "").body()).contains("\"refused\"", "space exceeded");
+                assertThat(agent.call("GET", "/v1/services", "").body()).contains("\"rejected\"", "space exceeded");
                 assertThat(agent.call("GET", "/metrics", "").body()).contains("\npharos_agent_rejections 1");
 
                 Futures.await(direct.rpc()

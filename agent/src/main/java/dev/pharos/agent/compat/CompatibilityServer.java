@@ -44,16 +44,16 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * The threads, users and answers that Consul's and Eureka's API share.
+ * The threads, users and response cache that the Consul and Eureka APIs share.
  *
  * <p>Both APIs read services from the agent's own copy of the registry ({@link GuardedView}), so polling clients don't
- * load the cluster, and still get answers while it is away. The agent therefore checks these reads itself, against the
- * rights that {@link Users} has loaded. Eureka's writes and Consul's keys use the caller's own credentials, so the
- * cluster checks them. Consul's local services are written with the token of their owner, on a thread of their own, so
- * each endpoint that changes them must check the caller itself.
+ * load the cluster, and still get responses while it is unavailable. The agent therefore checks these reads itself,
+ * against the permissions that {@link Users} has loaded. Eureka's writes and Consul's keys use the caller's own
+ * credentials, so the cluster checks them. Consul's local services are written with the token of their owner, on a
+ * thread of their own, so each endpoint that changes them must check the caller itself.
  *
- * <p>Requests and all other state belong to one event loop. {@link AnswerCache} renders answers from immutable values
- * on a second thread, where users take turns, or addresses in a cluster without users.
+ * <p>Requests and all other state belong to one event loop. {@link ResponseCache} renders responses from immutable
+ * values on a second thread, where users take turns, or addresses in a cluster without users.
  */
 public final class CompatibilityServer implements AutoCloseable {
     /** The largest value of a key in Consul. */
@@ -61,7 +61,7 @@ public final class CompatibilityServer implements AutoCloseable {
 
     private static final int MAX_CONNECTIONS = 50_000;
 
-    /** Longer than the time after which clients give up an idle connection, so they don't send into a closed one. */
+    /** Longer than the idle timeout of clients, so that they do not send requests on a closed connection. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(125);
 
     private static final Pattern BROWSER = Pattern.compile("AppleWebKit/|Gecko/");
@@ -71,10 +71,10 @@ public final class CompatibilityServer implements AutoCloseable {
     /**
      * What is served.
      *
-     * @param site the name of the agent's own
+     * @param site the name of the agent's own site
      * @param catalogs gives the services of a site, if the agent has all of them
      * @param links gives the links to other sites
-     * @param maxAge how long a catalog is served while the cluster is away
+     * @param maxAge how long a catalog is served while the cluster is unavailable
      */
     public record Registry(
             String site,
@@ -86,7 +86,7 @@ public final class CompatibilityServer implements AutoCloseable {
     private final EventLoopGroup loop = HttpService.newEventLoop();
     private final ExecutorService renderer =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("render", true));
-    private final AnswerCache answers;
+    private final ResponseCache responses;
     private final HttpConnections connections;
     private final AgentMemoryPlan memory;
     private final Registry registry;
@@ -94,8 +94,8 @@ public final class CompatibilityServer implements AutoCloseable {
     private final ToolMetrics metrics;
 
     /**
-     * @param cluster carries the calls of all users; closed with this
-     * @param defaultToken {@code NAME:PASSWORD} of the user that stands for callers without one, or empty
+     * @param cluster carries the calls of all users; closed with this server
+     * @param defaultToken {@code NAME:PASSWORD} of the user for callers without a token, or empty
      */
     public CompatibilityServer(
             Registry registry,
@@ -105,14 +105,14 @@ public final class CompatibilityServer implements AutoCloseable {
             ToolMetrics metrics,
             AgentMemoryPlan memory) {
         this.memory = memory;
-        this.answers = new AnswerCache(renderer, memory);
+        this.responses = new ResponseCache(renderer, memory);
         this.connections = new HttpConnections(limits(), memory.httpConnections());
         this.registry = registry;
         this.users = new Users(cluster, loop, defaultToken, dataDir.resolve("without-users"));
         this.metrics = metrics;
     }
 
-    /** Both ports together leave the agent a part of its files. */
+    /** Limits the connections of both ports together, to leave the agent some file descriptors. */
     private static HttpService.Limits limits() {
 
         long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
@@ -131,8 +131,8 @@ public final class CompatibilityServer implements AutoCloseable {
         return loop;
     }
 
-    public AnswerCache answers() {
-        return answers;
+    public ResponseCache responses() {
+        return responses;
     }
 
     public ToolMetrics metrics() {
@@ -156,12 +156,12 @@ public final class CompatibilityServer implements AutoCloseable {
                 .map(catalog -> new GuardedView(catalog, registry.maxAge(), loop, listener));
     }
 
-    /** The listener runs on the event loop whenever a user's rights are found to have changed. Call it there. */
-    public void onRightsChange(Runnable listener) {
-        users.onRightsChange(listener);
+    /** The listener runs on the event loop whenever a user's permissions are found to have changed. Call it there. */
+    public void onPermissionsChange(Runnable listener) {
+        users.onPermissionsChange(listener);
     }
 
-    /** Returns whether a call has failed because no member has answered, and not because one has refused it. */
+    /** Returns whether a call failed because no member responded, and not because a member rejected it. */
     public static boolean isOutage(Throwable failure) {
         Throwable cause = CompletionCause.of(failure);
         return cause instanceof TimeoutException
@@ -173,7 +173,7 @@ public final class CompatibilityServer implements AutoCloseable {
     /**
      * Finds the user behind a request. Completes on the event loop.
      *
-     * @param token if it is empty, the header {@code Authorization} counts
+     * @param token if it is empty, the header {@code Authorization} is used
      */
     public CompletableFuture<User> user(Request request, String token) {
         String[] header = request.header("Authorization").split(" ", 2);
@@ -197,7 +197,8 @@ public final class CompatibilityServer implements AutoCloseable {
             String name, InetSocketAddress address, Consumer<Channel> setUp, Supplier<HttpService.Handler> newApi)
             throws IOException {
         HttpService.Handler api = CompletableFuture.supplyAsync(newApi, loop).join();
-        Function<String, Counter> counters = metrics.counters(name + "_responses_total", "Answers of the API.", "code");
+        Function<String, Counter> counters =
+                metrics.counters(name + "_responses_total", "Responses of the API, by HTTP status code.", "code");
         return new HttpService(
                 address,
                 loop,
@@ -213,12 +214,15 @@ public final class CompatibilityServer implements AutoCloseable {
                         }));
     }
 
-    /** A page can give its own name the address of this port (DNS rebinding), and then read without an origin. */
+    /** A web page can point its own host name at this port (DNS rebinding), and then read without an origin. */
     private static Request rejectWebPages(Request request) {
         if (BROWSER.matcher(request.header("User-Agent")).find()
                 && (!ADDRESS.matcher(request.header("Host")).matches()
                         || !Set.of("", "none").contains(request.header("Sec-Fetch-Site")))) {
-            throw new HttpStatusException(403, "this port is for programs; in a browser, type its IP address");
+            throw new HttpStatusException(
+                    403,
+                    "requests from web pages are rejected; to use a browser, enter the agent's IP address or"
+                            + " localhost in the address bar");
         }
         return request;
     }
@@ -234,7 +238,8 @@ public final class CompatibilityServer implements AutoCloseable {
         } else if (cause instanceof IllegalArgumentException) {
             return Reply.text(400, message);
         } else if (cause instanceof TimeoutException || cause instanceof RejectedExecutionException) {
-            return Reply.text(503, "the cluster doesn't answer, or too many requests are waiting; try again");
+            return Reply.text(
+                    503, "the cluster did not respond in time, or too many requests are pending; retry later");
         }
         throw new CompletionException(cause);
     }
@@ -243,11 +248,11 @@ public final class CompatibilityServer implements AutoCloseable {
         return switch (call.code()) {
             case PERMISSION_DENIED, UNAUTHENTICATED -> Reply.text(403, "Permission denied: " + call.getMessage());
             case RESOURCE_EXHAUSTED ->
-                Reply.text(call.isTransient() ? 429 : 507, "the cluster refuses it: " + call.getMessage());
+                Reply.text(call.isTransient() ? 429 : 507, "the cluster rejected the request: " + call.getMessage());
             default ->
                 call.is(EtcdError.AUTH_FAILED)
-                        ? Reply.text(403, "Permission denied: the user's name or password is wrong")
-                        : Reply.text(503, "the cluster doesn't answer, or refuses it: " + call.getMessage());
+                        ? Reply.text(403, "Permission denied: invalid user name or password")
+                        : Reply.text(503, "the cluster is unavailable or rejected the request: " + call.getMessage());
         };
     }
 

@@ -24,20 +24,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services of one site as the Java client sees them, with names in any case taken as one. Belongs to the event
+ * The services of one site as the Java client sees them, with case-insensitive names. Belongs to the event
  * loop.
  *
- * <p>Clients of Consul and Eureka believe an empty list, but keep their last one after an error. So {@link #current}
- * fails while the view can't be trusted: before the first answer, without a usable link, or when it is too old.
+ * <p>Consul and Eureka clients trust an empty list, but keep their previous list after an error. {@link #current}
+ * therefore fails while the view is unreliable: before the first response, without a usable link, or when it is too
+ * old.
  *
  * <p>The catalog's snapshots are immutable. The view compares the newest one with the last that it has seen, by
  * identity, so the listener gets any number of updates as one change.
  */
 public final class GuardedView {
-    /** A watch is confirmed far more often, so the cluster is away if the view is older. */
+    /** A watch is confirmed far more often, so the cluster is unavailable if the view is older. */
     private static final Duration STALE_AFTER = Duration.ofSeconds(15);
 
-    /** The copy on disk may be older than what clients have seen, so a start first gives the cluster this time. */
+    /** The copy on disk may be older than what clients have seen, so startup waits this long for the cluster. */
     private static final long START_SECONDS = 3;
 
     private static final long SYNC_SECONDS = 3;
@@ -84,8 +85,8 @@ public final class GuardedView {
     }
 
     /**
-     * Returns by how much the weights of a service are divided for Consul and Eureka, where the usual weight is 1. They
-     * stay as they are if that would change their proportions.
+     * Returns the divisor for a service's weights in Consul and Eureka, whose default weight is 1. The weights are not
+     * divided if that would change their proportions.
      */
     public static int weightUnit(Collection<ServiceInstance> instances) {
         int usual = ServiceInstance.DEFAULT_WEIGHT;
@@ -99,17 +100,17 @@ public final class GuardedView {
             if (!problem.isEmpty()) {
                 throw new HttpStatusException(
                         503,
-                        "the agent has no view of the services that it can trust: " + problem
-                                + (catalog.rejection().isPresent() ? ", and refuses the agent's own user" : "")
-                                + "; the agent's log says more");
+                        "the agent has no usable copy of the registry: " + problem
+                                + (catalog.rejection().isPresent() ? "; the cluster rejects the agent's own user" : "")
+                                + "; see the agent's log for details");
             }
         });
     }
 
-    /** Returns why that isn't possible; empty if it is. */
+    /** Passes pending changes to the listener. Returns why the view is unusable, or an empty string. */
     private String catchUp() {
         if (!catalog.isReady() && catalog.cachedServices().isEmpty()) {
-            return "the cluster has not answered yet";
+            return "the cluster has not responded yet";
         }
         Map<String, ServiceSnapshot> now = catalog.services();
         // A copy is emptied before its link is reported as dropped, and filled after it is usable.
@@ -117,10 +118,11 @@ public final class GuardedView {
         if (source.isPresent()
                 && (now.isEmpty()
                         || source.get().link().filter(SiteLink::isUsable).isEmpty())) {
-            return "no link brings services from the site " + source.get().site();
+            return "no working link imports services from the site "
+                    + source.get().site();
         }
         if (catalog.age().compareTo(maxAge) > 0) {
-            return "the cluster last answered " + catalog.age().toSeconds() + " s ago";
+            return "the cluster last responded " + catalog.age().toSeconds() + " s ago";
         }
         if (now != seen) {
             Map<String, ServiceSnapshot> before = seen;
@@ -150,20 +152,20 @@ public final class GuardedView {
         return changed;
     }
 
-    /** Completes on the event loop when the view has all earlier writes. Fails if the cluster doesn't answer. */
+    /** Completes on the event loop when the view has all earlier writes. Fails if the cluster doesn't respond. */
     public CompletableFuture<Void> sync() {
         return catalog.syncAsync()
                 .orTimeout(SYNC_SECONDS, TimeUnit.SECONDS)
                 .whenCompleteAsync((done, failure) -> {}, loop);
     }
 
-    /** Lets the writer of a change see it in its next read, as far as the cluster allows. Never fails. Thread-safe. */
+    /** Provides read-your-writes consistency while the cluster is available. Never fails. Thread-safe. */
     public CompletableFuture<Void> afterWrite() {
-        return sync().exceptionally(away -> null);
+        return sync().exceptionally(unavailable -> null);
     }
 
-    /** Returns for how long the cluster has been away; zero if it isn't. Thread-safe. */
-    public Duration absence() {
+    /** Returns for how long the cluster has been unavailable; zero if it isn't. Thread-safe. */
+    public Duration outageDuration() {
         Duration age = catalog.age();
         return age.compareTo(STALE_AFTER) > 0 || !catalog.isReady() ? age : Duration.ZERO;
     }

@@ -1,6 +1,6 @@
 package dev.pharos.agent.compat;
 
-/** Ends a request with an HTTP status, and a message for the caller. */
+/** Fails a request with an HTTP status and a message for the caller. */
 public final class HttpStatusException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -11,7 +11,7 @@ public final class HttpStatusException extends RuntimeException {
         this.status = status;
     }
 
-    /** Refuses a request with 400, unless a condition holds. */
+    /** Rejects a request with 400, unless a condition holds. */
     public static void require(boolean holds, String message) {
         if (!holds) {
             throw new HttpStatusException(400, message);

@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * An object in a request, read as leniently as Consul and Eureka do: case and underscores in names don't count, null is
- * the same as no value, and numbers may be texts. A value of the wrong kind is refused with 400. Not thread-safe.
+ * A JSON object in a request, read as leniently as Consul and Eureka do: case and underscores in names are ignored,
+ * null means absent, and numbers may be strings. A value of the wrong type is rejected with 400. Not thread-safe.
  */
 public final class JsonFields {
     /** Far more than a registration needs, which must fit into an instance's key twice. */
@@ -50,7 +50,7 @@ public final class JsonFields {
             return new JsonFields(JsonParser.parseReader(reader).getAsJsonObject());
         } catch (JsonParseException | IllegalStateException malformed) {
             throw new HttpStatusException(
-                    400, "Request decode failed: the body is no JSON object, at " + reader.getPath());
+                    400, "Request decode failed: the body is not a valid JSON object, at " + reader.getPath());
         }
     }
 
@@ -62,14 +62,14 @@ public final class JsonFields {
                     ? Optional.of(parser.apply(parse(origin).object(api)))
                     : Optional.empty();
         } catch (HttpStatusException malformed) {
-            // Whoever may register can write any origin.
+            // Any client that may register can write any origin.
             return Optional.empty();
         }
     }
 
     public static void requireSize(int length) {
         if (length > MAX_LENGTH) {
-            throw new HttpStatusException(413, "a registration may have " + MAX_LENGTH + " bytes");
+            throw new HttpStatusException(413, "the registration exceeds the limit of " + MAX_LENGTH + " bytes");
         }
     }
 
@@ -82,7 +82,7 @@ public final class JsonFields {
         return Optional.ofNullable(names.get(fold(name))).map(object::get).filter(value -> !value.isJsonNull());
     }
 
-    /** Whether a field has more than the empty value of its kind. */
+    /** Whether a field is present and differs from the empty value of its type. */
     public boolean has(String name) {
         return value(name).filter(value -> !isEmpty(value)).isPresent();
     }
@@ -97,7 +97,7 @@ public final class JsonFields {
         return value.isJsonNull() || Set.of("\"\"", "0", "false").contains(value.toString());
     }
 
-    /** Returns an empty text for a missing field. */
+    /** Returns an empty string for a missing field. */
     public String text(String name) {
         return value(name).map(value -> textOf(name, value)).orElse("");
     }
@@ -107,7 +107,7 @@ public final class JsonFields {
     }
 
     private static String textOf(String name, JsonElement value) {
-        require(value.isJsonPrimitive() || value.isJsonNull(), "Request decode failed: " + name + " must be a text");
+        require(value.isJsonPrimitive() || value.isJsonNull(), "Request decode failed: " + name + " must be a string");
         return value.isJsonNull() ? "" : value.getAsString();
     }
 
@@ -115,7 +115,7 @@ public final class JsonFields {
         String text = text(name, Long.toString(ifMissing));
         require(
                 text.matches("\\d{1,18}") && Long.parseLong(text) <= max,
-                "Request decode failed: " + name + " must be a whole number from 0 to " + max);
+                "Request decode failed: " + name + " must be an integer from 0 to " + max);
         return Long.parseLong(text);
     }
 
@@ -166,7 +166,7 @@ public final class JsonFields {
         return isEmpty(object);
     }
 
-    /** Refuses the fields that nobody has asked for, apart from empty ones, which newer clients add. */
+    /** Rejects the fields that have not been read, except for empty ones, which newer clients add. */
     public void rejectOthers() {
         object.asMap()
                 .forEach((name, value) -> require(

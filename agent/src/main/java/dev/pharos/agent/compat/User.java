@@ -12,10 +12,10 @@ import java.util.List;
  *
  * @param token {@code NAME:PASSWORD}; empty for a guest
  * @param client has this user's permissions, and never those of the agent
- * @param rights for what the agent serves or does by itself
+ * @param permissions checked by the agent for requests that it handles without the cluster
  */
-public record User(String name, String token, Client client, Rights rights) {
-    /** Whether this stands for every caller, because the cluster has no users. */
+public record User(String name, String token, Client client, Permissions permissions) {
+    /** Whether this is the guest, which represents every caller while the cluster has no users. */
     public boolean isGuest() {
         return name.isEmpty();
     }
@@ -25,16 +25,16 @@ public record User(String name, String token, Client client, Rights rights) {
         return isGuest() ? request.client() : new Tenant(Tenant.Kind.USER, name);
     }
 
-    /** Refuses the request unless the user may read all keys with this prefix. */
+    /** Rejects the request unless the user may read all keys with this prefix. */
     public void requireRead(String prefix) {
-        if (!rights.mayRead(prefix)) {
+        if (!permissions.mayRead(prefix)) {
             throw denied("read " + prefix, "--reads " + prefix);
         }
     }
 
-    /** Refuses the request unless the user may write these keys. */
+    /** Rejects the request unless the user may write these keys. */
     public void requireWrite(KeyRange keys) {
-        if (!rights.mayWrite(keys)) {
+        if (!permissions.mayWrite(keys)) {
             throw denied("write " + keys.key().toUtf8(), "--keys " + keys.key().toUtf8() + ", or a shorter prefix");
         }
     }
@@ -42,8 +42,8 @@ public record User(String name, String token, Client client, Rights rights) {
     private HttpStatusException denied(String what, String flags) {
         return new HttpStatusException(
                 403,
-                "Permission denied: the user " + name + " may not " + what + "; run pharos services grant " + name + " "
-                        + flags);
+                "Permission denied: the user " + name + " may not " + what + "; to allow it, run pharos services grant "
+                        + name + " " + flags);
     }
 
     /** Leaves out the password. */
@@ -53,8 +53,8 @@ public record User(String name, String token, Client client, Rights rights) {
     }
 
     /** The keys that a user may read and write. */
-    public record Rights(List<KeyRange> readable, List<KeyRange> writable) {
-        static final Rights ALL = new Rights(List.of(KeyRange.all()), List.of(KeyRange.all()));
+    public record Permissions(List<KeyRange> readable, List<KeyRange> writable) {
+        static final Permissions ALL = new Permissions(List.of(KeyRange.all()), List.of(KeyRange.all()));
 
         public boolean mayRead(KeyRange keys) {
             return readable.stream().anyMatch(granted -> granted.covers(keys));

@@ -7,7 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.pharos.agent.compat.User.Rights;
+import dev.pharos.agent.compat.User.Permissions;
 import dev.pharos.client.Client;
 import dev.pharos.client.Credentials;
 import dev.pharos.client.kv.Get;
@@ -42,44 +42,44 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the users behind tokens of the form {@code NAME:PASSWORD}. In a cluster without users, all callers may do
- * everything. While the cluster is away, what was last known stays in force. Belongs to the event loop.
+ * everything. While the cluster is unavailable, the last known users and permissions apply. Belongs to the event loop.
  */
 final class Users implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Users.class.getName());
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration OPENNESS_LIFETIME = Duration.ofSeconds(1);
+    private static final Duration AUTH_STATUS_LIFETIME = Duration.ofSeconds(1);
 
-    /** Longer, because etcd answers the questions for a user's roles through its log. */
-    private static final Duration RIGHTS_LIFETIME = Duration.ofSeconds(10);
+    /** Longer, because etcd serves requests for a user's roles through its Raft log. */
+    private static final Duration PERMISSIONS_LIFETIME = Duration.ofSeconds(10);
 
-    /** How long a request waits for a new answer of the cluster if there is an old one. */
+    /** How long a request waits for a refresh before it uses the cached value. */
     private static final long REFRESH_WAIT_MILLIS = 500;
 
     private static final Duration OVERLOAD_TOLERANCE = Duration.ofSeconds(35);
     private static final int MAX_USERS = 10_000;
 
-    /** All is asked again regularly, so that an outage doesn't bring back what was known long ago. */
+    /** All cached values are refreshed regularly, so that an outage does not bring back outdated values. */
     private static final long CHECK_SECONDS = 5;
 
-    private static final Duration IDLE_RIGHTS_LIFETIME = Duration.ofSeconds(30);
+    private static final Duration IDLE_PERMISSIONS_LIFETIME = Duration.ofSeconds(30);
 
     private final Client cluster;
     private final ScheduledExecutorService loop;
     private final String defaultToken;
     private final Path openMarker;
     private final User guest;
-    private final Remembered<Boolean> isOpen;
+    private final CachedValue<Boolean> isAuthDisabled;
     private final Cache<String, Login> accepted;
 
     /** Logins that haven't succeeded yet, by their tokens. */
     private final Map<String, CompletableFuture<User>> pending = new HashMap<>();
 
     private final LoginQueue logins;
-    private final Cache<String, Object> lastRights =
+    private final Cache<String, Object> lastPermissions =
             Caffeine.newBuilder().maximumSize(MAX_USERS).build();
-    private final List<Runnable> rightsListeners = new ArrayList<>();
+    private final List<Runnable> permissionListeners = new ArrayList<>();
 
-    private record Login(Client client, Remembered<User> user) {}
+    private record Login(Client client, CachedValue<User> user) {}
 
     /**
      * @param defaultToken for callers without a token of this form; may be empty
@@ -91,9 +91,12 @@ final class Users implements AutoCloseable {
         this.defaultToken = defaultToken;
         this.openMarker = openMarker;
         // Without any token, the name in the agent's certificate would count as the user.
-        this.guest = new User("", "", cluster.forUser(new Credentials.Token("anonymous")), Rights.ALL);
-        this.isOpen = new Remembered<>(
-                OPENNESS_LIFETIME, this::askIfOpen, Files.exists(openMarker) ? true : null, open -> note("", open));
+        this.guest = new User("", "", cluster.forUser(new Credentials.Token("anonymous")), Permissions.ALL);
+        this.isAuthDisabled = new CachedValue<>(
+                AUTH_STATUS_LIFETIME,
+                this::loadIsAuthDisabled,
+                Files.exists(openMarker) ? true : null,
+                open -> notifyIfChanged("", open));
         this.accepted = Caffeine.newBuilder()
                 .maximumSize(MAX_USERS)
                 .expireAfterAccess(Duration.ofHours(1))
@@ -106,29 +109,30 @@ final class Users implements AutoCloseable {
     }
 
     private void checkAll() {
-        isOpen.askIfOlder(OPENNESS_LIFETIME);
+        isAuthDisabled.refreshIfOlder(AUTH_STATUS_LIFETIME);
         accepted.asMap().forEach((token, login) -> {
             if (login.user().current.isCompletedExceptionally()) {
                 accepted.invalidate(token);
             } else {
-                login.user().askIfOlder(IDLE_RIGHTS_LIFETIME);
+                login.user().refreshIfOlder(IDLE_PERMISSIONS_LIFETIME);
             }
         });
     }
 
-    /** The listener runs whenever a user's rights are found to have changed. */
-    void onRightsChange(Runnable listener) {
-        rightsListeners.add(listener);
+    /** The listener runs whenever a user's permissions are found to have changed. */
+    void onPermissionsChange(Runnable listener) {
+        permissionListeners.add(listener);
     }
 
     /** Completes on the event loop. Fails with 401 if the token is missing or wrong. */
     CompletableFuture<User> find(String token, Tenant address) {
-        return isOpen.get()
+        return isAuthDisabled
+                .get()
                 .thenCompose(open ->
                         open ? completedFuture(guest) : logIn(token.contains(":") ? token : defaultToken, address));
     }
 
-    private CompletableFuture<Boolean> askIfOpen() {
+    private CompletableFuture<Boolean> loadIsAuthDisabled() {
         return guest.client()
                 .kv()
                 .async()
@@ -137,18 +141,18 @@ final class Users implements AutoCloseable {
                 .thenApply(answered -> true)
                 .exceptionallyCompose(failure ->
                         isRejection(failure) ? completedFuture(false) : CompletableFuture.failedFuture(failure))
-                .thenApply(this::mark);
+                .thenApply(this::updateMarker);
     }
 
-    /** Tells the listeners if what a user may do has changed, also since an earlier login. */
-    private void note(String name, Object rights) {
-        Object before = lastRights.asMap().put(name, rights);
-        if (before != null && !before.equals(rights)) {
-            rightsListeners.forEach(Runnable::run);
+    /** Notifies the listeners if a user's permissions have changed, even since an earlier login. */
+    private void notifyIfChanged(String name, Object permissions) {
+        Object before = lastPermissions.asMap().put(name, permissions);
+        if (before != null && !before.equals(permissions)) {
+            permissionListeners.forEach(Runnable::run);
         }
     }
 
-    private boolean mark(boolean open) {
+    private boolean updateMarker(boolean open) {
         try {
             if (!open) {
                 Files.deleteIfExists(openMarker);
@@ -156,7 +160,7 @@ final class Users implements AutoCloseable {
                 Files.createFile(openMarker);
             }
         } catch (IOException failure) {
-            LOG.log(System.Logger.Level.DEBUG, "can''t change {0}: {1}", openMarker, failure);
+            LOG.log(System.Logger.Level.DEBUG, "cannot update {0}: {1}", openMarker, failure);
         }
         return open;
     }
@@ -181,28 +185,31 @@ final class Users implements AutoCloseable {
         if (token.indexOf(':') < 1) {
             throw new HttpStatusException(
                     401,
-                    "Permission denied: this cluster has users; send NAME:PASSWORD of one, as Consul's"
-                            + " token or in Eureka's URL");
+                    "Permission denied: the cluster requires authentication; send NAME:PASSWORD as the Consul token"
+                            + " or in the Eureka URL");
         }
         CompletableFuture<User> first = pending.get(token);
         if (first == null) {
-            first = logins.submit(token.substring(0, token.indexOf(':')), address, () -> tryFirst(token))
+            first = logins.submit(token.substring(0, token.indexOf(':')), address, () -> logInFirstTime(token))
                     .whenComplete((user, failure) -> pending.remove(token));
             var unused = pending.put(token, first);
         }
         return first;
     }
 
-    private CompletableFuture<User> tryFirst(String token) {
+    private CompletableFuture<User> logInFirstTime(String token) {
         String name = token.substring(0, token.indexOf(':'));
         Client client = cluster.forUser(new Credentials.UserPassword(name, token.substring(name.length() + 1)));
         Login login = new Login(
                 client,
-                new Remembered<>(
-                        RIGHTS_LIFETIME, () -> load(name, token, client), null, user -> note(name, user.rights())));
+                new CachedValue<>(
+                        PERMISSIONS_LIFETIME,
+                        () -> load(name, token, client),
+                        null,
+                        user -> notifyIfChanged(name, user.permissions())));
         return login.user().get().whenComplete((user, failure) -> {
             if (failure == null) {
-                // A user has one password, so an earlier one must not act on what the new one registers.
+                // A user has one password, so the old password must not give access to new registrations.
                 accepted.asMap().keySet().removeIf(earlier -> earlier.startsWith(name + ":"));
                 accepted.put(token, login);
             } else {
@@ -216,20 +223,19 @@ final class Users implements AutoCloseable {
         AuthRpc auth = client.rpc().auth();
         return auth.user(AuthUserGetRequest.newBuilder().setName(name).build(), TIMEOUT)
                 .thenCompose(user -> user.getRolesList().contains("root")
-                        ? completedFuture(Rights.ALL)
-                        : rightsOf(user.getRolesList(), auth))
-                .thenCompose(rights ->
-                        confirmToken(client, rights).thenApply(current -> new User(name, token, client, rights)))
+                        ? completedFuture(Permissions.ALL)
+                        : permissionsOf(user.getRolesList(), auth))
+                .thenCompose(permissions -> confirmToken(client, permissions)
+                        .thenApply(current -> new User(name, token, client, permissions)))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         isRejection(failure)
-                                ? new HttpStatusException(
-                                        401, "Permission denied: the user's name or password is wrong")
+                                ? new HttpStatusException(401, "Permission denied: invalid user name or password")
                                 : failure));
     }
 
-    /** Only for a read of keys does etcd check whether a JWT is outdated, which makes the client log in again. */
-    private static CompletableFuture<?> confirmToken(Client client, Rights rights) {
-        return rights.readable().stream()
+    /** Reads a key, because only then does etcd detect an outdated JWT, which makes the client log in again. */
+    private static CompletableFuture<?> confirmToken(Client client, Permissions permissions) {
+        return permissions.readable().stream()
                 .filter(range -> !range.isEmpty() && !range.key().isEmpty())
                 .findFirst()
                 .<CompletableFuture<?>>map(range -> client.kv()
@@ -243,17 +249,17 @@ final class Users implements AutoCloseable {
                 .orElse(completedFuture(null));
     }
 
-    private static CompletableFuture<Rights> rightsOf(List<String> roles, AuthRpc auth) {
-        List<CompletableFuture<AuthRoleGetResponse>> answers = roles.stream()
+    private static CompletableFuture<Permissions> permissionsOf(List<String> roles, AuthRpc auth) {
+        List<CompletableFuture<AuthRoleGetResponse>> responses = roles.stream()
                 .map(role ->
                         auth.role(AuthRoleGetRequest.newBuilder().setRole(role).build(), TIMEOUT))
                 .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> {
-                    List<Permission> granted = answers.stream()
-                            .flatMap(answer -> answer.join().getPermList().stream())
+                    List<Permission> granted = responses.stream()
+                            .flatMap(result -> result.join().getPermList().stream())
                             .toList();
-                    return new Rights(
+                    return new Permissions(
                             rangesBut(Permission.Type.WRITE, granted), rangesBut(Permission.Type.READ, granted));
                 });
     }
@@ -270,85 +276,85 @@ final class Users implements AutoCloseable {
         cluster.close();
     }
 
-    /** An answer of the cluster that is asked for again when it is old. A refusal ends it, but an outage doesn't. */
-    private final class Remembered<T> {
+    /** A value from the cluster that is refreshed when it is old. A rejection clears it, but an outage does not. */
+    private final class CachedValue<T> {
         private final Duration lifetime;
-        private final Supplier<CompletableFuture<T>> question;
+        private final Supplier<CompletableFuture<T>> loader;
         private final Consumer<T> listener;
         private @Nullable T known;
-        private long askedAt;
+        private long requestedAt;
         private long confirmedAt = System.nanoTime();
-        private boolean isAsking;
-        private boolean wasAsked;
+        private boolean isRefreshing;
+        private boolean wasRefreshed;
         private CompletableFuture<T> current = new CompletableFuture<>();
 
-        Remembered(
-                Duration lifetime, Supplier<CompletableFuture<T>> question, @Nullable T known, Consumer<T> listener) {
+        CachedValue(Duration lifetime, Supplier<CompletableFuture<T>> loader, @Nullable T known, Consumer<T> listener) {
             this.listener = listener;
             this.lifetime = lifetime;
-            this.question = question;
+            this.loader = loader;
             this.known = known;
-            this.askedAt = System.nanoTime() - lifetime.toNanos();
+            this.requestedAt = System.nanoTime() - lifetime.toNanos();
         }
 
         CompletableFuture<T> get() {
-            askIfOlder(lifetime);
+            refreshIfOlder(lifetime);
             return current;
         }
 
-        void askIfOlder(Duration age) {
-            if (!isAsking && System.nanoTime() - askedAt >= age.toNanos()) {
-                ask();
+        void refreshIfOlder(Duration age) {
+            if (!isRefreshing && System.nanoTime() - requestedAt >= age.toNanos()) {
+                refresh();
             }
         }
 
-        private void ask() {
-            isAsking = true;
-            askedAt = System.nanoTime();
-            CompletableFuture<T> answer = new CompletableFuture<>();
-            current = answer;
+        private void refresh() {
+            isRefreshing = true;
+            requestedAt = System.nanoTime();
+            CompletableFuture<T> result = new CompletableFuture<>();
+            current = result;
             T old = known;
-            // What an earlier run has known counts only after the cluster has had its whole time.
-            if (old != null && wasAsked) {
+            // A value from an earlier run is used only after the first request has run to its full timeout.
+            if (old != null && wasRefreshed) {
                 CompletableFuture.delayedExecutor(REFRESH_WAIT_MILLIS, TimeUnit.MILLISECONDS, loop)
-                        .execute(() -> answer.complete(old));
+                        .execute(() -> result.complete(old));
             }
-            whenDone(question.get(), (value, failure) -> onAnswer(value, failure, answer), loop);
+            whenDone(loader.get(), (value, failure) -> onLoaded(value, failure, result), loop);
         }
 
-        /** A caller can make the members refuse logins as too many, and must not keep an old password that way. */
-        private boolean stillHolds(Throwable failure) {
+        /** A caller can make the members throttle logins, and must not keep an old password valid that way. */
+        private boolean keepsCachedValue(Throwable failure) {
             return CompatibilityServer.isOutage(failure)
                     || (!(CompletionCause.of(failure) instanceof HttpStatusException)
                             && System.nanoTime() - confirmedAt < OVERLOAD_TOLERANCE.toNanos());
         }
 
-        private void onAnswer(@Nullable T value, @Nullable Throwable failure, CompletableFuture<T> answer) {
+        private void onLoaded(@Nullable T value, @Nullable Throwable failure, CompletableFuture<T> result) {
             T old = known;
-            isAsking = false;
-            wasAsked = true;
+            isRefreshing = false;
+            wasRefreshed = true;
             confirmedAt = failure == null ? System.nanoTime() : confirmedAt;
-            known = failure == null ? value : stillHolds(failure) ? old : null;
+            known = failure == null ? value : keepsCachedValue(failure) ? old : null;
             if (known == null) {
                 current = CompletableFuture.failedFuture(failure);
-                answer.completeExceptionally(failure);
+                result.completeExceptionally(failure);
                 return;
             }
             current = completedFuture(known);
 
             T now = known;
             listener.accept(now);
-            answer.complete(now);
+            result.complete(now);
         }
     }
 
     /**
-     * Paces the logins of callers. The members refuse an address from which more than five wrong passwords come in a
-     * second, or one for the same name, and all callers share the agent's address with the agent itself. So a few
-     * logins run at a time, one for each name, and a failed one keeps its place for a second.
+     * Throttles the logins of callers. The members block an address that sends more than five wrong passwords per
+     * second, or more than one for the same name, and all callers share the agent's address with the agent itself.
+     * Therefore only a few logins run concurrently, at most one per name, and a failed login holds its slot for a
+     * second.
      *
-     * <p>Addresses take turns. The newest login of an address comes first, so a burst of guesses delays nobody after
-     * it. Belongs to the event loop.
+     * <p>Addresses take turns. The newest login of an address comes first, so a burst of guesses does not delay later
+     * logins. Belongs to the event loop.
      */
     static final class LoginQueue {
         private static final int MAX_RUNNING = 4;
@@ -368,7 +374,7 @@ final class Users implements AutoCloseable {
 
         /** @param login must complete on the event loop */
         <T> CompletableFuture<T> submit(String name, Tenant client, Supplier<CompletableFuture<T>> login) {
-            // A local program can choose among all of these.
+            // A local process can use any loopback address, so they all count as one.
             String address = client.name().startsWith("127.") ? "loopback" : client.name();
             Attempt attempt = new Attempt(name, new CompletableFuture<>());
             waiting.addFirst(address, attempt, MAX_WAITING).ifPresent(oldest -> reject(address, oldest));
@@ -389,7 +395,7 @@ final class Users implements AutoCloseable {
         private void reject(String address, Attempt attempt) {
             waiting.remove(address, attempt);
             attempt.turn()
-                    .completeExceptionally(new HttpStatusException(429, "too many logins are waiting; try again"));
+                    .completeExceptionally(new HttpStatusException(429, "too many logins are pending; retry later"));
         }
 
         private void startMore() {

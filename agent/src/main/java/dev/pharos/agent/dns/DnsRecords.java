@@ -22,14 +22,14 @@ import org.xbill.DNS.ReverseMap;
 import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
-/** Converts between texts and the names and records of DNS. */
+/** Converts between strings and the names and records of DNS. */
 public final class DnsRecords {
     private static final int MAX_STRING_BYTES = 255;
     private static final int MAX_SRV_WEIGHT = 65_535;
 
     private DnsRecords() {}
 
-    /** Parses an absolute name, with or without its last dot; empty if it is none. */
+    /** Parses an absolute name, with or without its last dot; empty if it is invalid. */
     public static Optional<Name> parseName(String text) {
         try {
             return Optional.of(Name.fromString(text, Name.root));
@@ -45,7 +45,7 @@ public final class DnsRecords {
         return labels;
     }
 
-    /** Returns the labels in front of an origin, as the question spells them. */
+    /** Returns the labels in front of an origin, as the query spells them. */
     static List<String> spelledLabelsBefore(Name name, Name origin) {
         List<String> labels = new ArrayList<>();
         for (int i = 0; i < name.labels() - origin.labels(); i++) {
@@ -94,7 +94,7 @@ public final class DnsRecords {
         return (int) Math.max(1, Math.min(MAX_SRV_WEIGHT, Math.round(instance.effectiveWeight())));
     }
 
-    /** Creates a TXT record. A text that is too long for one string continues in the next. */
+    /** Creates a TXT record. A value that is too long for one character-string continues in the next. */
     static Record text(Name name, long ttl, List<String> texts) {
         ByteArrayOutputStream data = new ByteArrayOutputStream();
         for (String text : texts) {

@@ -39,8 +39,9 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Turns the bytes of a question into those of its response: finds the zone, and applies the rules of DNS for negative
- * answers, EDNS and truncation. It is authoritative only, and refuses all other names. Thread-safe; doesn't block.
+ * Turns the bytes of a query into those of its response: finds the zone, and applies the rules of DNS for negative
+ * answers, EDNS and truncation. It is authoritative only, and responds with REFUSED to other names. Thread-safe;
+ * doesn't block.
  */
 public final class DnsResponder {
     /** A copy of the registry is confirmed every few seconds. */
@@ -64,7 +65,7 @@ public final class DnsResponder {
     private final InetAddress ownAddress;
     private final Function<String, Counter> responses;
 
-    /** How a question has come. */
+    /** The protocol over which a query arrived. */
     public enum Transport {
         UDP,
         TCP
@@ -77,10 +78,10 @@ public final class DnsResponder {
                 .toList();
         this.options = options;
         this.ownAddress = ownAddress;
-        this.responses = metrics.counters("dns_responses_total", "Responses to DNS questions, by their code.", "rcode");
+        this.responses = metrics.counters("dns_responses_total", "DNS responses, by response code.", "rcode");
     }
 
-    /** Returns the response; empty for what isn't a question, because two servers could answer each other forever. */
+    /** Returns the response; empty if the message is not a query, to prevent response loops between servers. */
     public CompletableFuture<Optional<byte[]>> respond(byte[] bytes, Transport transport) {
         if (bytes.length < Header.LENGTH || (bytes[2] & 0x80) != 0) {
             return CompletableFuture.completedFuture(Optional.empty());
@@ -209,16 +210,18 @@ public final class DnsResponder {
                 zone.origin(), DClass.IN, ttl, nameServerOf(zone), mailbox, serial, 3600, 600, 86_400, ttl);
     }
 
-    /** An old copy still answers, and says so (RFC 8914). It never claims that a name doesn't exist. */
+    /** Answers from an old copy are marked as stale (RFC 8914). They never claim that a name doesn't exist. */
     private Response toResponse(Message query, Answer answer, Optional<DnsZone> zone) {
         boolean isStale = answer.age().compareTo(STALE_AFTER) > 0;
         if (answer.age().equals(DnsZone.NEVER_FILLED)) {
             return new Response(query, Rcode.SERVFAIL)
-                    .because(ExtendedErrorCodeOption.NOT_READY, "the registry has not answered yet");
+                    .because(ExtendedErrorCodeOption.NOT_READY, "the registry has not responded yet");
         }
-        String silence = isStale ? "the registry last answered " + answer.age().toSeconds() + " s ago" : "";
+        String staleReason =
+                isStale ? "the registry last responded " + answer.age().toSeconds() + " s ago" : "";
         if (isStale && (answer.age().compareTo(options.maxStale()) > 0 || answer.rcode() == Rcode.NXDOMAIN)) {
-            return new Response(query, Rcode.SERVFAIL).because(ExtendedErrorCodeOption.NO_REACHABLE_AUTHORITY, silence);
+            return new Response(query, Rcode.SERVFAIL)
+                    .because(ExtendedErrorCodeOption.NO_REACHABLE_AUTHORITY, staleReason);
         }
         Response response = new Response(query, answer.rcode());
         response.entries = answer.entries();
@@ -226,7 +229,7 @@ public final class DnsResponder {
                 || (answer.rcode() == Rcode.NOERROR && answer.entries().isEmpty())) {
             response.authority = zone.map(this::soa);
         }
-        return isStale ? response.because(ExtendedErrorCodeOption.STALE_ANSWER, silence) : response;
+        return isStale ? response.because(ExtendedErrorCodeOption.STALE_ANSWER, staleReason) : response;
     }
 
     /** A response that is being built. */

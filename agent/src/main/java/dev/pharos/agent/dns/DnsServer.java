@@ -92,7 +92,7 @@ public final class DnsServer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel connection) {
                         admit(connection);
-                        // The timeout is behind the decoder, so only whole questions keep a connection open.
+                        // The timeout is behind the decoder, so only whole queries keep a connection open.
                         connection
                                 .pipeline()
                                 .addLast(
@@ -105,7 +105,7 @@ public final class DnsServer implements AutoCloseable {
                 });
     }
 
-    /** The oldest connection of the address with the most makes room, so that it can't keep everybody else out. */
+    /** At the limit, closes the oldest connection of the busiest address, so that it cannot lock out other clients. */
     private void admit(Channel connection) {
         if (connections.size() >= MAX_TCP_CONNECTIONS) {
             Map<Tenant, List<Channel>> byAddress =
@@ -133,7 +133,7 @@ public final class DnsServer implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
-            LOG.log(System.Logger.Level.WARNING, "a DNS question got no answer", failure);
+            LOG.log(System.Logger.Level.WARNING, "cannot respond to a DNS query", failure);
         }
     }
 
@@ -153,7 +153,7 @@ public final class DnsServer implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
-            LOG.log(System.Logger.Level.DEBUG, "closing a DNS connection", failure);
+            LOG.log(System.Logger.Level.DEBUG, "closing a DNS connection after an error", failure);
             detach(ctx.close());
         }
     }
@@ -164,11 +164,11 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * How questions are answered.
+     * How queries are answered.
      *
      * @param ttl of the answers for services without the setting {@code dns-ttl}
      * @param negativeTtl how long resolvers may remember that a name or a type doesn't exist
-     * @param maxStale how long answers are still given while the registry is away
+     * @param maxStale how long answers are still given while the registry is unavailable
      * @param answerLimit the number of instances in an answer; others are left out without notice
      * @param isOnlyPassing whether instances that are warming or degraded are left out
      */
@@ -180,7 +180,7 @@ public final class DnsServer implements AutoCloseable {
         public DnsOptions {
             if (answerLimit < 1 || answerLimit > MAX_ANSWERS) {
                 throw new IllegalArgumentException(
-                        "the answer limit must be from 1 to " + MAX_ANSWERS + ", not " + answerLimit);
+                        "--dns-answer-limit must be from 1 to " + MAX_ANSWERS + ", not " + answerLimit);
             }
         }
     }

@@ -16,13 +16,13 @@ public interface DnsZone {
 
     Name origin();
 
-    /** Answers a question for a name below the origin, or for the origin itself. */
+    /** Answers a query for a name below the origin, or for the origin itself. */
     Answer lookUp(Name name, int type);
 
-    /** Returns the names of an address that this zone knows, for a PTR question. */
+    /** Returns the names of an address that this zone knows, for a PTR query. */
     Answer lookUpReverse(Name name);
 
-    /** A record of an answer, with those that save the client a second question. */
+    /** A record of an answer, with those that save the client a second query. */
     record Entry(Record record, List<Record> additional) {
         static Entry of(Record record) {
             return new Entry(record, List.of());
@@ -50,7 +50,7 @@ public interface DnsZone {
             return new Answer(Rcode.NOERROR, entries, age);
         }
 
-        /** Returns an address that never changes, if it has the type of the question. */
+        /** Returns an address that never changes, if it has the type of the query. */
         static Answer ofAddress(Name name, int type, long ttl, InetAddress address) {
             boolean fits = DnsRecords.fits(address, type);
             return of(fits ? List.of(Entry.of(DnsRecords.address(name, ttl, address))) : List.of(), Duration.ZERO);

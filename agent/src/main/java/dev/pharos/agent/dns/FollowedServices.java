@@ -41,8 +41,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which services of a registry the agent follows: all while the registry is small, and otherwise those that
- * were asked for. So what an agent costs doesn't grow with the fleet. The copies are on disk, too.
+ * Decides which services of a registry the agent follows: all services while the registry is small, and otherwise only
+ * those that were queried. The cost of an agent therefore does not grow with the fleet. The copies are also saved on
+ * disk.
  *
  * <p>Thread-safe. Catalogs are opened and closed one at a time, on callback threads.
  */
@@ -53,7 +54,7 @@ public final class FollowedServices implements AutoCloseable {
     private static final int MAX_SEARCHED_NAMES = 10_000;
     private static final int MAX_SEARCHES = 64;
 
-    /** How long a question waits for a service. Resolvers ask again after two seconds at the earliest. */
+    /** How long a query waits for a service. Resolvers ask again after two seconds at the earliest. */
     private static final Duration SEARCH_TIMEOUT = Duration.ofMillis(1500);
 
     private static final String FILE_SUFFIX = ".service";
@@ -73,10 +74,10 @@ public final class FollowedServices implements AutoCloseable {
     /** The copy of all services. At most one of this and the next field is set. */
     private volatile @Nullable Copy whole;
 
-    /** Has no keys. Its age says whether the registry answers, and its file that services are followed one by one. */
+    /** An empty cache. Its age shows whether the registry responds, and its file records on-demand mode. */
     private volatile @Nullable PrefixCache heartbeat;
 
-    /** Whether the registry is known to be too large for a copy, from now or from an earlier run. */
+    /** Whether the registry is known to be too large for a copy, from this run or an earlier run. */
     private volatile boolean isOnDemand;
 
     private volatile boolean isClosed;
@@ -84,9 +85,9 @@ public final class FollowedServices implements AutoCloseable {
     /**
      * Where the services come from, and where their copies go.
      *
-     * @param site the one that they are imported from, or {@link SiteShare#LOCAL}
-     * @param keys those of the registry in that site
-     * @param file has the copy of all services. A folder beside it has those of single ones
+     * @param site the site from which the services are imported, or {@link SiteShare#LOCAL}
+     * @param keys the key layout of the registry in that site
+     * @param file holds the copy of all services. A directory next to it holds the copies of individual services
      * @param maxCopiedKeys the size of the largest registry that is copied as a whole
      */
     record Options(String site, DiscoveryKeys keys, Path file, int maxCopiedKeys, CatalogBudget budget) {
@@ -99,19 +100,19 @@ public final class FollowedServices implements AutoCloseable {
             return site.equals(SiteShare.LOCAL) ? "the registry" : "the copy of the site " + site;
         }
 
-        private Path folder() {
+        private Path directory() {
             return file.resolveSibling(file.getFileName() + ".d");
         }
 
         private Path heartbeatFile() {
-            return folder().resolve("registry");
+            return directory().resolve("registry");
         }
     }
 
     /**
      * The latest search for a name that isn't followed.
      *
-     * @param absentAt when the name was last known to be unknown, by {@link System#nanoTime}
+     * @param absentAt when the name was last confirmed to be absent, by {@link System#nanoTime}
      */
     private record Search(long startedAt, CompletableFuture<Void> done, OptionalLong absentAt) {}
 
@@ -129,7 +130,7 @@ public final class FollowedServices implements AutoCloseable {
                 .<String, Copy>removalListener(
                         (name, copy, cause) -> requireNonNull(copy).discard())
                 .build();
-        Files.createDirectories(options.folder());
+        Files.createDirectories(options.directory());
         if (options.maxCopiedKeys() == Integer.MAX_VALUE
                 || (options.maxCopiedKeys() > 0 && Files.exists(options.file()))) {
             copyAll();
@@ -141,7 +142,7 @@ public final class FollowedServices implements AutoCloseable {
     }
 
     private List<String> savedServices() throws IOException {
-        try (Stream<Path> files = Files.list(options.folder())) {
+        try (Stream<Path> files = Files.list(options.directory())) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(FILE_SUFFIX))
                     .map(name -> URLDecoder.decode(name.substring(0, name.length() - FILE_SUFFIX.length()), UTF_8))
@@ -194,10 +195,7 @@ public final class FollowedServices implements AutoCloseable {
         detach(copy.catalog
                 .ready()
                 .thenAccept(services -> LOG.log(
-                        System.Logger.Level.INFO,
-                        "{0} has answered; services: {1}",
-                        options.label(),
-                        services.size())));
+                        System.Logger.Level.INFO, "loaded {0}; services: {1}", options.label(), services.size())));
         copy.catalog.addListener(update -> serial.execute(() -> {
             int keys = copy.catalog.rawSnapshot().size();
             if (keys > options.maxCopiedKeys() && whole == copy && copy.catalog.isReady() && !isClosed) {
@@ -205,7 +203,7 @@ public final class FollowedServices implements AutoCloseable {
                 followOnDemand(keys);
                 whole = null;
                 copy.discard();
-                // Questions in lower case wouldn't find these.
+                // Keep following mixed-case names, which lower-case queries would not find.
                 copy.names.stream()
                         .filter(name -> !name.equals(name.toLowerCase(Locale.ROOT)))
                         .limit(MAX_SERVICES)
@@ -218,7 +216,7 @@ public final class FollowedServices implements AutoCloseable {
         isOnDemand = true;
         LOG.log(
                 System.Logger.Level.INFO,
-                "{0} has {1} keys, and --copy-up-to is {2}; following the services that are asked for",
+                "{0} has {1} keys and --copy-up-to is {2}, so services are loaded on demand",
                 options.label(),
                 keys,
                 options.maxCopiedKeys());
@@ -229,7 +227,7 @@ public final class FollowedServices implements AutoCloseable {
                 name,
                 absent -> new Copy(
                         options.keys().servicePrefix(name),
-                        options.folder().resolve(URLEncoder.encode(name, UTF_8) + FILE_SUFFIX)));
+                        options.directory().resolve(URLEncoder.encode(name, UTF_8) + FILE_SUFFIX)));
     }
 
     /** Whether a name that the listener doesn't know may still be in the registry. */
@@ -289,7 +287,7 @@ public final class FollowedServices implements AutoCloseable {
         return keys > 0 && isOnDemand && !isClosed ? follow(name).filled : LOADED;
     }
 
-    /** Returns how old it may be what is known of a service, or that it doesn't exist. */
+    /** Returns the maximum age of the data about a service, or of the finding that it does not exist. */
     Duration age(String name) {
         Copy copy = single.getIfPresent(name);
         Search search = searches.getIfPresent(name);
@@ -301,7 +299,7 @@ public final class FollowedServices implements AutoCloseable {
                 : DnsZone.NEVER_FILLED;
     }
 
-    /** Returns how long ago the registry has answered. */
+    /** Returns the time since the registry last responded. */
     Duration age() {
         Copy all = whole;
         PrefixCache own = heartbeat;
@@ -311,7 +309,7 @@ public final class FollowedServices implements AutoCloseable {
         return own != null && isOnDemand && own.snapshot().revision() > 0 ? own.age() : DnsZone.NEVER_FILLED;
     }
 
-    /** Returns why the registry refuses the agent; empty if it doesn't. */
+    /** Returns why the registry rejects the agent; empty if it doesn't. */
     public Optional<String> rejection() {
         return catalog()
                 .flatMap(ServiceCatalog::rejection)
@@ -327,7 +325,7 @@ public final class FollowedServices implements AutoCloseable {
         try {
             Files.deleteIfExists(file);
         } catch (IOException failure) {
-            LOG.log(System.Logger.Level.WARNING, "can''t delete an old copy: {0}", failure.toString());
+            LOG.log(System.Logger.Level.WARNING, "cannot delete an old registry copy: {0}", failure.toString());
         }
     }
 
@@ -362,7 +360,7 @@ public final class FollowedServices implements AutoCloseable {
                     : ServiceCatalog.openSite(
                             client, new ServiceCatalog.Source(options.site(), options.keys(), prefix), kept);
             catalog.addListener(this::enqueue);
-            // An empty registry causes no update. A full one must not count as filled before its services are here.
+            // An empty registry causes no update. Any other registry counts as filled when its services have arrived.
             detach(catalog.ready().thenAccept(first -> {
                 if (first.isEmpty()) {
                     filled.complete(null);

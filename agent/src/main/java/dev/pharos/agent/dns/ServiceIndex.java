@@ -30,7 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
-/** The services of one site, prepared for questions by name, by node and by address. Thread-safe. */
+/** The services of one site, prepared for queries by name, by node and by address. Thread-safe. */
 public final class ServiceIndex implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ServiceIndex.class.getName());
     private static final int MAX_HOST_NAMES = 10_000;
@@ -39,8 +39,8 @@ public final class ServiceIndex implements AutoCloseable {
     private final FollowedServices followed;
     private final Map<String, Service> services = new ConcurrentHashMap<>();
 
-    /** How many names of services have each ending. */
-    private final Map<String, Integer> endings = new ConcurrentHashMap<>();
+    /** The number of service names that have each suffix. */
+    private final Map<String, Integer> suffixes = new ConcurrentHashMap<>();
 
     private final Map<String, Set<Instance>> byNode = new ConcurrentHashMap<>();
     private final Map<InetAddress, Set<Instance>> byAddress = new ConcurrentHashMap<>();
@@ -67,7 +67,7 @@ public final class ServiceIndex implements AutoCloseable {
                     try {
                         return List.of(InetAddress.getAllByName(host));
                     } catch (UnknownHostException unknown) {
-                        LOG.log(Level.WARNING, "can''t resolve the host of an instance: {0}", unknown.getMessage());
+                        LOG.log(Level.WARNING, "cannot resolve the host of an instance: {0}", unknown.getMessage());
                         return known;
                     }
                 }
@@ -119,7 +119,7 @@ public final class ServiceIndex implements AutoCloseable {
                 snapshots.stream().allMatch(snapshot -> snapshot.sites().isEmpty())
                         ? instances
                         : instancesOf(snapshots.stream().map(ServiceSnapshot::withoutFailover));
-        // Starts to resolve host names before the first question needs them.
+        // Starts to resolve host names before the first query needs them.
         Stream.concat(instances.stream(), own.stream()).forEach(this::addressesOf);
         own.forEach(this::add);
         Service before;
@@ -139,7 +139,7 @@ public final class ServiceIndex implements AutoCloseable {
                             snapshots.stream().anyMatch(ServiceSnapshot::isTruncated)));
         }
         if ((before == null) != snapshots.isEmpty()) {
-            countEndings(label, before == null ? 1 : -1);
+            countSuffixes(label, before == null ? 1 : -1);
         }
         if (before != null) {
             Set<Instance> kept = new HashSet<>(own);
@@ -157,15 +157,15 @@ public final class ServiceIndex implements AutoCloseable {
                 .toList();
     }
 
-    private void countEndings(String label, int change) {
+    private void countSuffixes(String label, int change) {
         for (int dot = label.indexOf('.'); dot >= 0; dot = label.indexOf('.', dot + 1)) {
-            endings.merge(label.substring(dot + 1), change, (count, more) -> count + more == 0 ? null : count + more);
+            suffixes.merge(label.substring(dot + 1), change, (count, more) -> count + more == 0 ? null : count + more);
         }
     }
 
     /** Whether the name of a service ends with a dot and this text. */
-    boolean isEnding(String text) {
-        return endings.containsKey(text);
+    boolean isSuffix(String text) {
+        return suffixes.containsKey(text);
     }
 
     private static Optional<Duration> ttlOf(ServiceSnapshot snapshot) {
@@ -174,7 +174,7 @@ public final class ServiceIndex implements AutoCloseable {
                     .map(GoDuration::parse)
                     .filter(ttl -> !ttl.isNegative() && ttl.toSeconds() <= Integer.MAX_VALUE);
         } catch (IllegalArgumentException malformed) {
-            LOG.log(Level.WARNING, "ignored the setting dns-ttl: {0}", malformed.getMessage());
+            LOG.log(Level.WARNING, "ignored an invalid dns-ttl setting: {0}", malformed.getMessage());
             return Optional.empty();
         }
     }

@@ -39,18 +39,18 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
 /**
- * The registered services under names like Consul's. Each may have a site in front of the domain, and then there is
- * no failover.
+ * Serves the registered services under Consul-style names. A name may have a site in front of the domain, which
+ * disables failover.
  *
  * <pre>
  *   [FILTER.]SERVICE.service        the instances that take calls; a filter is a tag, a zone or a version
  *   _SERVICE._PORT[.service]        the same (RFC 2782); the second label is tcp, udp, a port's name or a filter
- *   why.[FILTER.]SERVICE.service    TXT: all instances, and why they are left out
+ *   why.[FILTER.]SERVICE.service    TXT: all instances, and why they are excluded
  *   NODE.node                       the addresses of the instances on a machine
  *   HEX.addr                        an address; the target of SRV records
  * </pre>
  *
- * @param ownChecks returns why this machine's checks rule an instance out, or an empty text
+ * @param ownChecks returns why this machine's checks exclude an instance, or an empty string
  */
 public record ServiceZone(
         Name origin, SiteIndexes sites, DnsOptions options, Function<ServiceInstance, String> ownChecks)
@@ -59,16 +59,16 @@ public record ServiceZone(
     private static final Set<String> KINDS = Set.of(SERVICE, "node", "addr");
     private static final Pattern HEX_ADDRESS = Pattern.compile("\\p{XDigit}{8}|\\p{XDigit}{32}");
 
-    /** Limits the searches for one question, if services are followed on demand. */
+    /** Limits the searches for one query, if services are followed on demand. */
     private static final int MAX_SERVICE_LABELS = 6;
 
     private static final Duration FREQUENT_SEARCH = Duration.ofSeconds(1);
     private static final Duration RARE_SEARCH = Duration.ofMinutes(1);
 
     /**
-     * The site that a question is about.
+     * The site that a query is about.
      *
-     * @param name empty if the question names none, and may be answered with the instances of others
+     * @param name empty if the query names none, and may be answered with the instances of others
      * @param addressDomain the domain of the targets of its SRV records
      */
     private record Site(String name, ServiceIndex index, String addressDomain) {
@@ -77,7 +77,7 @@ public record ServiceZone(
         }
     }
 
-    /** A question for instances. A port's name counts only for instances that have it; for others it is a filter. */
+    /** A query for instances. A port name selects the port if an instance has it, and is otherwise a filter. */
     private record Selection(Service service, List<String> filter, String portOrFilter) {}
 
     @Override
@@ -87,7 +87,7 @@ public record ServiceZone(
         Duration age = site.index().age();
         String kind = !labels.isEmpty() && KINDS.contains(last(labels)) ? labels.remove(labels.size() - 1) : "";
         boolean hasUnderscores = labels.size() <= 2 && labels.stream().allMatch(label -> label.startsWith("_"));
-        // A resolver that asks label by label gives up at NXDOMAIN (RFC 8020), so the names on the way exist.
+        // A resolver that asks label by label stops at NXDOMAIN (RFC 8020), so intermediate names must exist.
         if (labels.isEmpty() || (hasUnderscores && labels.size() == 1)) {
             return Answer.of(List.of(), age);
         }
@@ -100,7 +100,7 @@ public record ServiceZone(
             case "addr" -> lookUpAddress(name, type, String.join(".", labels));
             default -> Optional.empty();
         };
-        if (answer.isEmpty() && kind.equals(SERVICE) && site.index().isEnding(String.join(".", labels))) {
+        if (answer.isEmpty() && kind.equals(SERVICE) && site.index().isSuffix(String.join(".", labels))) {
             return Answer.of(List.of(), age);
         }
         return answer.orElseGet(() -> Answer.noSuchName(age));
@@ -121,7 +121,7 @@ public record ServiceZone(
         return labels.get(labels.size() - 1);
     }
 
-    /** The registry knows services only by their exact names, so the question's own spelling is tried, too. */
+    /** The registry knows services only by their exact names, so the query's own spelling is tried, too. */
     private Answer loadService(Name name, int type, List<String> labels, Site site) {
         ServiceIndex index = site.index();
         FollowedServices followed = index.followed();
@@ -147,7 +147,7 @@ public record ServiceZone(
                 names.stream().map(followed::age).max(Comparator.naturalOrder()).orElseGet(index::age);
         Answer answer = lookUpService(name, type, labels, site, age)
                 .orElseGet(() ->
-                        index.isEnding(String.join(".", labels)) ? Answer.of(List.of(), age) : Answer.noSuchName(age));
+                        index.isSuffix(String.join(".", labels)) ? Answer.of(List.of(), age) : Answer.noSuchName(age));
         return new Answer(answer.rcode(), answer.entries(), answer.age(), isLoaded ? null : loading);
     }
 
@@ -203,7 +203,7 @@ public record ServiceZone(
 
     private List<Instance> choose(List<Instance> instances, Selection selection) {
         return instances.stream()
-                .filter(instance -> reasonToLeaveOut(instance, selection).isEmpty())
+                .filter(instance -> exclusionReason(instance, selection).isEmpty())
                 .toList();
     }
 
@@ -222,8 +222,8 @@ public record ServiceZone(
         return Optional.empty();
     }
 
-    /** Returns an empty text for an instance that belongs into the answer. */
-    private String reasonToLeaveOut(Instance instance, Selection selection) {
+    /** Returns an empty string for an instance that belongs in the answer. */
+    private String exclusionReason(Instance instance, Selection selection) {
         ServiceInstance registered = instance.registered();
         if (!registered.isAvailable()) {
             return registered.unavailableReason();
@@ -306,7 +306,7 @@ public record ServiceZone(
         return Answer.of(entries, index.age());
     }
 
-    /** "No such record" would be cached, so it isn't said while all instances have unresolved host names. */
+    /** An empty answer would be cached, so the result is SERVFAIL while all instances have unresolved host names. */
     private Answer addresses(Name name, int type, long ttl, Collection<Instance> instances, ServiceIndex index) {
         Set<InetAddress> seen = new HashSet<>();
         List<Entry> entries = new ArrayList<>();
@@ -351,13 +351,13 @@ public record ServiceZone(
         return texts;
     }
 
-    /** It is about the copy itself, so it is given however old that is. */
+    /** The explanation describes the copy itself, so it is returned regardless of the copy's age. */
     private Answer explain(Name name, Optional<Selection> selection, Site site, Duration age) {
         List<String> lines = new ArrayList<>();
         lines.add(
                 age.equals(NEVER_FILLED)
-                        ? "the registry has never answered"
-                        : "the registry last answered " + age.toSeconds() + " s ago");
+                        ? "the registry has never responded"
+                        : "the registry last responded " + age.toSeconds() + " s ago");
         sites.link(site.name())
                 .ifPresent(link -> lines.add("site " + link.site() + ": " + link.describe(Instant.now())));
         selection.ifPresent(found -> found.service()
@@ -372,7 +372,7 @@ public record ServiceZone(
         }
         selection.ifPresent(found -> found.service().instances().stream()
                 .sorted(Comparator.comparing(
-                        instance -> reasonToLeaveOut(instance, found).isEmpty()))
+                        instance -> exclusionReason(instance, found).isEmpty()))
                 .limit(DnsOptions.MAX_ANSWERS)
                 .forEach(instance -> lines.add(instance.registered().id() + ": " + verdict(instance, found))));
         return Answer.of(
@@ -383,11 +383,11 @@ public record ServiceZone(
     }
 
     private String verdict(Instance instance, Selection selection) {
-        String reason = reasonToLeaveOut(instance, selection);
+        String reason = exclusionReason(instance, selection);
         String health = instance.registered().attributes().metadata().get(InstanceAttributes.HEALTH);
-        return (reason.isEmpty() ? "included, " + instance.registered().status().text() : "left out, " + reason)
+        return (reason.isEmpty() ? "included, " + instance.registered().status().text() : "excluded, " + reason)
                 + (health == null ? "" : " (" + health + ")")
-                + (instance.isPreserved() ? "; the registry has lost it, together with many others" : "");
+                + (instance.isPreserved() ? "; preserved after a mass loss in the registry" : "");
     }
 
     private Optional<Answer> lookUpNode(Name name, int type, String node, ServiceIndex index) {

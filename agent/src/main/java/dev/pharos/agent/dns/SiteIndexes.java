@@ -35,7 +35,7 @@ public final class SiteIndexes implements AutoCloseable {
     private final Client client;
     private final String name;
     private final DiscoveryKeys keys;
-    private final Path folder;
+    private final Path directory;
     private final int maxCopiedKeys;
     private final CatalogBudget budget;
     private final ServiceIndex local;
@@ -49,14 +49,15 @@ public final class SiteIndexes implements AutoCloseable {
     /**
      * Starts to follow the registry.
      *
-     * @param site the name of this one. Without it, no others are followed, and the user needs no grants for them
-     * @param folder for the copies on disk
+     * @param site the name of this site. Without a name, no other sites are followed, and the user needs no grants
+     *     for them
+     * @param directory holds the copies on disk
      */
     public SiteIndexes(
             Client client,
             Optional<String> site,
             DiscoveryKeys keys,
-            Path folder,
+            Path directory,
             int maxCopiedKeys,
             CatalogBudget budget)
             throws IOException {
@@ -64,10 +65,10 @@ public final class SiteIndexes implements AutoCloseable {
         this.client = client;
         this.name = new SiteKeys(site.orElse(DEFAULT_NAME)).site();
         this.keys = keys;
-        this.folder = folder;
+        this.directory = directory;
         this.maxCopiedKeys = maxCopiedKeys;
         this.local = open(SiteShare.LOCAL, name + ".services");
-        this.linkKeys = site.map(named -> PrefixCache.open(client, SiteKeys.LINKS, folder.resolve("sites.links")));
+        this.linkKeys = site.map(named -> PrefixCache.open(client, SiteKeys.LINKS, directory.resolve("sites.links")));
         linkKeys.ifPresent(cache -> {
             onLinks(cache.snapshot());
             Subscription unused = cache.addListener(update -> onLinks(update.after()));
@@ -76,7 +77,7 @@ public final class SiteIndexes implements AutoCloseable {
 
     private ServiceIndex open(String site, String file) throws IOException {
         return new ServiceIndex(
-                client, new FollowedServices.Options(site, keys, folder.resolve(file), maxCopiedKeys, budget));
+                client, new FollowedServices.Options(site, keys, directory.resolve(file), maxCopiedKeys, budget));
     }
 
     /** The index of a site whose link was removed stays, and is empty. */
@@ -88,7 +89,7 @@ public final class SiteIndexes implements AutoCloseable {
                 try {
                     imported.put(link.site(), open(link.site(), link.site() + ".imported"));
                 } catch (IOException failure) {
-                    LOG.log(System.Logger.Level.WARNING, "can''t follow the site {0}: {1}", link.site(), failure);
+                    LOG.log(System.Logger.Level.WARNING, "cannot follow the site {0}: {1}", link.site(), failure);
                 }
             }
         }
@@ -127,14 +128,14 @@ public final class SiteIndexes implements AutoCloseable {
         metrics.addTruncatedServices(budget::truncatedServices);
         metrics.add(
                 "preserved_instances",
-                "Instances in DNS that the registry has lost with many others.",
+                "Instances that DNS still returns after a mass loss in the registry.",
                 () -> (double) local.services().values().stream()
                         .flatMap(service -> service.own().stream())
                         .filter(ServiceIndex.Instance::isPreserved)
                         .count());
         metrics.addSamples(
                 "link_state",
-                "1 for the state of a link: waiting, current, stale or dropped.",
+                "1 for the present state of each link: waiting, current, stale or dropped.",
                 () -> links().map(link -> new Sample(
                                 Map.of(
                                         "site", link.site(),
@@ -144,14 +145,14 @@ public final class SiteIndexes implements AutoCloseable {
                         .toList());
         metrics.addSamples(
                 "link_age_seconds",
-                "At most how long ago the source has confirmed a copy.",
+                "Upper bound on the seconds since the source site last confirmed the copy.",
                 () -> links().map(link -> new Sample(
                                 Map.of("site", link.site(), "prefix", link.prefix()),
                                 link.age(Instant.now())
                                         .map(age -> (double) age.toSeconds())
                                         .orElse(Double.POSITIVE_INFINITY)))
                         .toList());
-        metrics.addSamples("site_share", "The part of a service's calls that goes to a site.", () -> {
+        metrics.addSamples("site_share", "Fraction of a service's calls that goes to a site.", () -> {
             List<Sample> samples = new ArrayList<>();
             local.services().forEach((service, known) -> {
                 for (SiteShare share : known.sites()) {

@@ -36,22 +36,22 @@ import org.xbill.DNS.Name;
 /**
  * Writes the instances that take calls as SkyDNS records, so that CoreDNS serves them. Thread-safe.
  *
- * <p>The agents that do this for one domain elect one of them. The records have no lease, so they stay while the next
- * one takes over; a mark in their values tells them from those that others have written.
+ * <p>The agents that publish one domain elect a leader. The records have no lease, so they survive a leader change. A
+ * marker in their values distinguishes them from the records of other writers.
  */
 public final class SkyDnsPublisher implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SkyDnsPublisher.class.getName());
     private static final Duration SESSION_TTL = Duration.ofSeconds(10);
     private static final long CHECK_MILLIS = 200;
 
-    /** CoreDNS takes 0 for five minutes. */
+    /** CoreDNS treats a TTL of 0 as five minutes. */
     private static final int TTL_SECONDS = 5;
 
     private final ServiceCatalog catalog;
     private final PrefixCache records;
     private final String prefix;
 
-    /** Differs between domains and folders, so that no publisher deletes the records of another. */
+    /** Differs between domains and registries, so that no publisher deletes the records of another. */
     private final String mark;
 
     private final Session session;
@@ -59,7 +59,7 @@ public final class SkyDnsPublisher implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("skydns-publisher", true));
 
-    /** What the last complete round has worked from. Owned by the thread, like the field below. */
+    /** The inputs of the last complete round. Owned by the thread, like the field below. */
     private List<Object> reconciled = List.of();
 
     private String lastFailure = "";
@@ -67,9 +67,9 @@ public final class SkyDnsPublisher implements AutoCloseable {
     /**
      * What is published where.
      *
-     * @param folder the registry's folder that the services are from
+     * @param registryPrefix the key prefix of the registry, without its trailing slash
      */
-    public record Target(String path, Name domain, String folder) {}
+    public record Target(String path, Name domain, String registryPrefix) {}
 
     /**
      * Starts to publish.
@@ -80,7 +80,8 @@ public final class SkyDnsPublisher implements AutoCloseable {
         this.catalog = catalog;
         this.records = records;
         this.prefix = SkyDnsZone.keyOf(target.path(), target.domain()) + "/";
-        this.mark = target.folder() + "@" + target.domain().toString(true).toLowerCase(Locale.ROOT);
+        this.mark =
+                target.registryPrefix() + "@" + target.domain().toString(true).toLowerCase(Locale.ROOT);
         this.session = Session.openRecovering(client, SESSION_TTL);
         String election = target.path() + ".publishers/" + mark;
         this.latch = LeaderLatch.of(Election.of(session, election), "pharos-agent");
@@ -106,7 +107,7 @@ public final class SkyDnsPublisher implements AutoCloseable {
                 lastFailure = failure.toString();
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "can''t publish the services under {0}, still trying: {1}",
+                        "cannot publish the services under {0}, retrying: {1}",
                         prefix,
                         failure.getMessage());
             }
@@ -121,7 +122,7 @@ public final class SkyDnsPublisher implements AutoCloseable {
                     .with("weight", DnsRecords.srvWeightOf(instance))
                     .with("ttl", TTL_SECONDS)
                     .with("publisher", mark);
-            // The hash keeps ids apart that differ only in what a label can't have.
+            // The hash distinguishes IDs that differ only in characters that a label cannot contain.
             String id = toLabel(instance.id()) + "-"
                     + Integer.toHexString(instance.id().hashCode());
             List<String> labels = Lists.reverse(Stream.of(service.split("\\.", -1))
@@ -156,7 +157,8 @@ public final class SkyDnsPublisher implements AutoCloseable {
 
     private void commit(Txn txn) {
         if (!session.client().kv().commit(txn).succeeded()) {
-            throw new IllegalStateException("another program has changed a record, or has taken over");
+            throw new IllegalStateException(
+                    "another client changed a record concurrently, or another agent has taken over");
         }
     }
 

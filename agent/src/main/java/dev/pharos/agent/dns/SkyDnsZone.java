@@ -64,7 +64,7 @@ public record SkyDnsZone(Name origin, String path, PrefixCache keys, DnsOptions 
     @Override
     public Answer lookUp(Name name, int type) {
         Duration age = age();
-        // The records of the domain itself have a place of their own, since all others are below it, too.
+        // The records of the domain itself have a separate prefix, because all other records are also below it.
         List<KeyValue> pairs = find(keyOf(path, name) + (name.equals(origin) ? "/dns/apex" : ""));
         if (pairs.isEmpty() && !name.equals(origin)) {
             return Answer.noSuchName(age);
@@ -125,7 +125,7 @@ public record SkyDnsZone(Name origin, String path, PrefixCache keys, DnsOptions 
                 .toList();
     }
 
-    /** One malformed value must not take the other records of a name with it. */
+    /** One malformed value must not hide the other records of a name. */
     private Optional<Entry> decode(KeyValue pair, Function<Item, Optional<Entry>> toEntry) {
         try {
             List<String> labels = Lists.reverse(

@@ -50,7 +50,7 @@ final class CallLimits implements ServerInterceptor {
     private static final int FRAME_OVERHEAD_BYTES = 256;
     private static final int MAX_OPERATIONS = 10_000;
 
-    /** What a client may leave unread besides responses, which have flow control: refusals and acknowledgements. */
+    /** What a client may leave unread besides responses, which have flow control: rejections and acknowledgements. */
     private static final int MAX_UNREAD_BYTES = 4 << 20;
 
     private final ChargedCall.Budgets budgets;
@@ -86,7 +86,7 @@ final class CallLimits implements ServerInterceptor {
         });
         grpc.decoder().frameListener(new FrameCharger(grpc, frames, waitingCalls));
         grpc.connection().addListener(new Http2ConnectionAdapter() {
-            /** gRPC would keep the stream of an ended call for as long as the client likes (RFC 9113, 8.1). */
+            /** gRPC would keep the stream of an ended call until the client closes it (RFC 9113, 8.1). */
             @Override
             public void onStreamHalfClosed(Http2Stream stream) {
                 if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
@@ -199,14 +199,15 @@ final class CallLimits implements ServerInterceptor {
     private static StatusRuntimeException overdrawn() {
         return ErrorExplanation.attach(
                 EtcdError.TOO_MANY_REQUESTS.toStatus(),
-                "the open calls and watches of this client fill its share of the agent's memory; end some");
+                "the open calls and watches of this client have used up its share of the agent's memory; close some"
+                        + " of them");
     }
 
     private static void close(ServerCall<?, ?> call, StatusRuntimeException error) {
         call.close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
     }
 
-    /** Counts the fields of each request before anything parses it. The service sees a refused call as cancelled. */
+    /** Counts the fields of each request before anything parses it. The service sees a rejected call as cancelled. */
     private static final class RequestCharger<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ChargedCall<Q, ?> call;
         private boolean isRejected;

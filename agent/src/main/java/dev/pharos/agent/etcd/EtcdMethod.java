@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 /**
  * A gRPC method, and what the proxy must know to forward it.
  *
- * @param descriptor with the messages as bytes, so that fields that are newer than this program pass unchanged; its
+ * @param descriptor with the messages as bytes, so that fields that are newer than the agent pass unchanged; its
  *     schema descriptor is the type of the requests
- * @param schema empty for a method that this program doesn't know, which is forwarded as a stream in both directions
+ * @param schema empty for a method that the agent doesn't know, which is forwarded as a stream in both directions
  */
 record EtcdMethod(MethodDescriptor<byte[], byte[]> descriptor, Optional<Descriptors.MethodDescriptor> schema) {
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new BytesMarshaller();
@@ -106,7 +106,7 @@ record EtcdMethod(MethodDescriptor<byte[], byte[]> descriptor, Optional<Descript
                         : message.readAllBytes();
             } catch (IOException broken) {
                 throw Status.INTERNAL
-                        .withDescription("can't read a message: " + broken)
+                        .withDescription("cannot read a message: " + broken)
                         .asRuntimeException();
             }
         }

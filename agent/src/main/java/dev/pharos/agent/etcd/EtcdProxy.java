@@ -43,10 +43,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Watches share feeds ({@link SharedWatches}), and lease renewals share streams ({@link SharedLeaseRenewals}). Reads
  * of followed prefixes come from a local copy ({@link PrefixViewReader}). All other calls pass through as bytes
- * ({@link PassThroughCall}), so fields and methods that are newer than this program work, too.
+ * ({@link PassThroughCall}), so fields and methods that are newer than the agent work, too.
  *
  * <p>Callers have their own permissions, never those of the agent. The agent can't tell which user a token stands for,
- * so only callers with equal credentials share a stream, and the copy answers only those whom the cluster has allowed
+ * so only callers with equal credentials share a stream, and the copy serves only the callers that the cluster allows
  * to read it ({@link ReadProbes}).
  *
  * <p>The client's event loop runs the listener, all calls and the connections to the cluster, so nothing needs a lock.
@@ -64,7 +64,7 @@ public final class EtcdProxy implements AutoCloseable {
      * @param followed prefixes that get a view, as callers name them
      * @param maxViewBytes of each view
      * @param maxSharedWatches on the cluster, each of which takes a stream
-     * @param members how it appears in member lists; empty to list the cluster's members
+     * @param members how the proxy appears in member lists; empty to list the cluster's members
      */
     public record Options(
             List<Bytes> followed,
@@ -103,14 +103,15 @@ public final class EtcdProxy implements AutoCloseable {
         this.renewals = new SharedLeaseRenewals(upstream);
         this.members =
                 options.members().map(own -> new ProxyMembers(client, own)).orElse(null);
-        metrics.add("calls_total", "Calls that local programs have started.", () -> (double) startedCalls)
-                .add("open_calls", "Calls and streams that have not ended.", openCalls::size)
-                .add("local_reads_total", "Reads that a local copy has answered.", () -> (double) views.localReads())
-                .add("stale_reads_total", "Those of them that the cluster could not confirm.", () ->
+        metrics.add("calls_total", "Calls started by local clients.", () -> (double) startedCalls)
+                .add("open_calls", "Open calls and streams of local clients.", openCalls::size)
+                .add("local_reads_total", "Reads served from a local copy.", () -> (double) views.localReads())
+                .add("stale_reads_total", "Reads served from a local copy while the cluster was unavailable.", () ->
                         (double) views.staleReads())
                 .add("live_views", "Followed prefixes whose copy is current.", () -> (double) views.liveViews())
-                .add("watches", "Watches of local programs.", () -> (double) watches.watchCount())
-                .add("cluster_watches", "Watches on the cluster that serve them.", () -> (double) watches.feedCount())
+                .add("watches", "Watches of local clients.", () -> (double) watches.watchCount())
+                .add("cluster_watches", "Watches on the cluster that serve the watches of local clients.", () ->
+                        (double) watches.feedCount())
                 .add("cluster_keep_alive_streams", "Streams to the cluster that renew leases.", () ->
                         (double) renewals.streamCount());
         upstream.loop().execute(views::start);
@@ -121,7 +122,7 @@ public final class EtcdProxy implements AutoCloseable {
         HandlerRegistry methods = new HandlerRegistry() {
             @Override
             public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
-                // Their keys would bypass the namespace and the views. Clients fall back on etcd's calls.
+                // Pharos-specific methods would bypass the namespace and the views. Clients fall back on etcd's calls.
                 return fullName.startsWith(Multiplexing.OWN_METHODS) ? null : define(EtcdMethod.named(fullName));
             }
         };
@@ -201,11 +202,12 @@ public final class EtcdProxy implements AutoCloseable {
             default ->
                 CompletableFuture.completedFuture(Reply.text(
                         404,
-                        "the agent serves gRPC, /health and /metrics here; ask a member for /v2, /v3 and other pages"));
+                        "not found; this address serves gRPC, /health and /metrics. For /v2, /v3 and other paths,"
+                                + " connect to a member"));
         };
     }
 
-    /** A refusal also shows that the cluster works, as it does for {@code etcdctl endpoint health}. */
+    /** A rejection also shows that the cluster works, as it does for {@code etcdctl endpoint health}. */
     private CompletableFuture<Reply> health() {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         upstream.loop().execute(() -> probes.ask(HEALTH, result -> reply.complete(healthOf(result))));
@@ -216,7 +218,7 @@ public final class EtcdProxy implements AutoCloseable {
         boolean isHealthy = !result.isUnavailable();
         String reason = isHealthy
                 ? ""
-                : "no member with a leader answers: " + result.status().getDescription();
+                : "no member with a leader is responding: " + result.status().getDescription();
         String json = object("health", Boolean.toString(isHealthy))
                 .with("reason", reason)
                 .toString();
@@ -224,7 +226,7 @@ public final class EtcdProxy implements AutoCloseable {
     }
 
     /** Adds the metrics of the rest of the agent to the page, because its own API only listens on loopback. */
-    public void serveAlso(Supplier<String> others) {
+    public void includeMetrics(Supplier<String> others) {
         agentMetrics = others;
     }
 

@@ -41,7 +41,7 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
         return caller;
     }
 
-    /** Is charged for what the call keeps until it ends. */
+    /** Returns the account that is charged for the call's memory until the call ends. */
     protected final Account memory() {
         return memory;
     }
@@ -50,7 +50,7 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
         return Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 
-    /** Whether the client wants an error instead of answers from a cluster without a leader. */
+    /** Whether the client wants an error instead of responses from a cluster without a leader. */
     protected final boolean requiresLeader() {
         return requiresLeader;
     }
@@ -118,7 +118,7 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
         }
     }
 
-    /** Also comes if gRPC has closed the call, as it does for a request that is too large. */
+    /** Also called if gRPC has closed the call, as it does for a request that is too large. */
     @Override
     public final void onComplete() {
         onCancel();

@@ -120,7 +120,8 @@ final class LocalWatch {
     }
 
     /**
-     * Servers send no progress notification for a watch that starts after their revision, so a new feed includes it.
+     * Servers send no progress notification for a watch that starts after their revision, so a new feed starts at the
+     * current revision.
      */
     void subscribeAfterCurrent() {
         subscribe(nextRevision - 1);
@@ -146,7 +147,7 @@ final class LocalWatch {
                 .orElseGet(() -> watches.openPrivate(stream.privateFeedStream(), topic.withKeys(keys), startRevision));
     }
 
-    /** Lets the cluster say whether the start is compacted, even if another feed still has the events. */
+    /** Opens a new feed, so that the cluster reports a compacted start even if another feed still has the events. */
     void subscribeAlone() {
         moveTo(openFeed(nextRevision));
     }
@@ -260,7 +261,7 @@ final class LocalWatch {
                 && (header.getClusterId() != before.getClusterId()
                         || header.getRaftTerm() < before.getRaftTerm()
                         || header.getRevision() < before.getRevision())) {
-            stream.interrupt("the cluster has lost revisions, or is another one");
+            stream.interrupt("the cluster has lost revisions or was replaced");
         }
     }
 
@@ -269,9 +270,9 @@ final class LocalWatch {
         return stream.openResponseAccount();
     }
 
-    /** That account has no room for them. */
+    /** Called when the undelivered events exceed the client's account. */
     void onOverdrawn() {
-        stream.interrupt("too many events wait for this client");
+        stream.interrupt("too many undelivered events for this client");
     }
 
     /** There are new events, or a new {@link WatchFeed#reportedRevision}. */
@@ -294,7 +295,7 @@ final class LocalWatch {
         }
     }
 
-    /** The cluster has refused or cancelled the watch, which ends the feed. */
+    /** The cluster has rejected or cancelled the watch, which ends the feed. */
     void onCanceled(WatchResponse response) {
         feed = null;
         if (isClosed) {
@@ -305,7 +306,7 @@ final class LocalWatch {
         } else if (WatchCancelReason.withText(response.getCancelReason())
                 .filter(AUTH_REASONS::contains)
                 .isPresent()) {
-            stream.interrupt("the cluster has refused to continue a watch: " + response.getCancelReason());
+            stream.interrupt("the cluster denied permission to continue a watch: " + response.getCancelReason());
         } else if (!topic.keys().equals(keys)) {
             // The other keys of the feed may be the reason.
             topic = topic.withKeys(keys);

@@ -34,7 +34,7 @@ final class LocalWatchStream extends LocalCall {
     private static final Duration PROGRESS_RETRY = Duration.ofMillis(50);
     private static final int MAX_PROGRESS_ATTEMPTS = 100;
 
-    /** The objects of a watch and of a feed for it. */
+    /** The estimated heap overhead of a watch and its feed. */
     private static final int WATCH_BYTES = 512;
 
     private final SharedWatches shared;
@@ -166,7 +166,7 @@ final class LocalWatchStream extends LocalCall {
             } else if (error != null && (error == EtcdError.PERMISSION_DENIED || error.wantsNewToken())) {
                 reject(newestHeader, GoStatusText.of(result.status()));
             } else if (result.status().getCode() == Status.Code.DEADLINE_EXCEEDED) {
-                interrupt("the cluster doesn't answer");
+                interrupt("the cluster did not respond in time");
             } else {
                 end(result.status(), result.trailers());
             }
@@ -242,7 +242,7 @@ final class LocalWatchStream extends LocalCall {
         return WatchResponse.newBuilder().setWatchId(watch.id()).setCanceled(true);
     }
 
-    /** Continues on a new feed if the cluster is only away. No watch is left without a feed and without an error. */
+    /** Continues on a new feed after a transient failure. Every watch gets either a new feed or an error. */
     void onFeedFailed(LocalWatch watch, Status status, Metadata trailers, boolean wasConnected) {
         if (!status.isOk() && (!RetryPolicy.STREAM.retries(status) || (requiresLeader() && !wasConnected))) {
             end(status, trailers);
@@ -275,9 +275,9 @@ final class LocalWatchStream extends LocalCall {
     }
 
     /**
-     * An open progress request. Clients resume all watches after the revision of the answer, so it must be one that all
-     * watches have reached, and no older than any event that was sent. If that doesn't happen, there is no answer, as
-     * from a server whose watches are behind.
+     * An open progress request. Clients resume all watches after the revision of the response, so it must be one that
+     * all watches have reached, and no older than any event that was sent. If that doesn't happen, there is no
+     * response, as from a server whose watches are behind.
      */
     private final class ProgressRequest {
         private final ResponseHeader current;
@@ -300,7 +300,7 @@ final class LocalWatchStream extends LocalCall {
                 progress = null;
                 return;
             }
-            // Also the feeds that have just reached the target: it may rise before the others answer.
+            // Include the feeds that have reached the target, because it may rise before the others respond.
             if (!isReached()) {
                 watches.values().forEach(LocalWatch::requestProgress);
             }

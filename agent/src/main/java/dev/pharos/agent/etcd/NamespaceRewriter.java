@@ -31,15 +31,14 @@ record NamespaceRewriter(Namespace namespace) {
     /** By default, servers let transactions nest 128 times, with two messages for each. */
     private static final int MAX_DEPTH = 300;
 
-    /** Servers refuse an empty key in these messages, which the prefix would hide. */
+    /** Servers reject an empty key in these messages, which the prefix would hide. */
     private static final Set<String> NEED_KEY = Set.of("RangeRequest", "PutRequest", "DeleteRangeRequest", "Compare");
 
     /** Returns a handler whose calls see only the namespace. */
     ServerCallHandler<byte[], byte[]> wrap(EtcdMethod method, ServerCallHandler<byte[], byte[]> handler) {
         if (method.schema().isEmpty() && !method.name().startsWith("grpc.health.")) {
             return (call, headers) -> {
-                String reason = "the agent doesn't know the keys of " + method.name()
-                        + ", so it can't keep them within its --namespace";
+                String reason = "the agent cannot apply --namespace to the unknown method " + method.name();
                 call.close(Status.UNIMPLEMENTED.withDescription(reason), new Metadata());
                 return new ServerCall.Listener<>() {};
             };
@@ -65,7 +64,7 @@ record NamespaceRewriter(Namespace namespace) {
         };
     }
 
-    /** What can't be parsed must not pass unchanged. It becomes a cut-off message, which its receiver refuses. */
+    /** What can't be parsed must not pass unchanged. It becomes a truncated message, which its receiver rejects. */
     private static byte[] rewrite(Descriptor type, byte[] message, UnaryOperator<Message> change) {
         try {
             CodedInputStream fields = CodedInputStream.newInstance(message);

@@ -179,8 +179,9 @@ final class PassThroughCall extends LocalCall {
     }
 
     /**
-     * Charges a response, from its first bytes until the next one or the end of the call. Without room, the call ends;
-     * after a write with a timeout, which tells the client that it may have been applied.
+     * Charges a response from its first bytes until the next response or the end of the call. If the budget is
+     * exhausted, the call fails. A write fails with a timeout, which tells the client that the write may have been
+     * applied.
      */
     private boolean admit(long responseBytes) {
         releaseResponse();
@@ -221,7 +222,7 @@ final class PassThroughCall extends LocalCall {
             return call.caller();
         }
 
-        /** Whether the caller prefers an error to an answer while the cluster is away. */
+        /** Whether the caller prefers an error to a response while the cluster is unavailable. */
         boolean rejectsStale() {
             return call.requiresLeader();
         }
@@ -251,7 +252,7 @@ final class PassThroughCall extends LocalCall {
 
         @Override
         public void onMessage(byte[] response) {
-            upstream.markAnswered();
+            upstream.markAvailable();
             if (method.isUnary()) {
                 upstream.observeRevision(revisionOf(response));
             }

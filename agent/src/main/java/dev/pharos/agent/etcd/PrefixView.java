@@ -133,7 +133,7 @@ final class PrefixView {
                 .map(loaded -> loaded.read(request).setHeader(header).build());
     }
 
-    /** Calls back when the view {@link #hasReached} a revision, or has failed to within a second. */
+    /** Calls back when the view {@link #hasReached} a revision, or after a timeout of one second. */
     void awaitRevision(long revision, Runnable callback) {
         if (!isLive() || hasReached(revision) || watch == null || !watch.hasExactProgress) {
             callback.run();
@@ -151,7 +151,7 @@ final class PrefixView {
         }
     }
 
-    /** A server doesn't answer a progress request while the watch is behind, so the request is repeated. */
+    /** A server doesn't respond to a progress request while the watch is behind, so the request is repeated. */
     private void checkWaiters() {
         isWaitCheckScheduled = false;
         if (watch == null || waiters.isEmpty()) {
@@ -175,7 +175,7 @@ final class PrefixView {
         released.forEach(waiter -> waiter.callback().run());
     }
 
-    /** Returns why the cluster has refused the last read of the keys. Thread-safe. */
+    /** Returns why the cluster has rejected the last read of the keys. Thread-safe. */
     Optional<String> rejection() {
         return rejection;
     }
@@ -196,7 +196,7 @@ final class PrefixView {
                             && CompletionCause.of(failure) instanceof CallFailedException call
                             && call.isRejection()
                             && !call.is(EtcdError.COMPACTED)
-                    ? Optional.of("the cluster refuses --follow " + prefix + ": " + call.getMessage())
+                    ? Optional.of("the cluster rejects reads for --follow " + prefix + ": " + call.getMessage())
                     : Optional.empty();
             if (page == null) {
                 retry(String.valueOf(CompletionCause.of(failure).getMessage()));
@@ -219,7 +219,7 @@ final class PrefixView {
                 if (isOtherCluster || revision < header.getRevision()) {
                     historyStartNanos = System.nanoTime();
                 }
-                upstream.markAnswered();
+                upstream.markAvailable();
                 changedNanos = System.nanoTime();
                 entries = loaded;
                 header = page.getHeader().toBuilder().setRevision(revision).build();
@@ -251,14 +251,15 @@ final class PrefixView {
     private void dropTooLarge() {
         entries = null;
         heldBytes = 0;
-        stopWatch("its keys take more than " + maxBytes + " bytes; raise --follow-max-bytes, or follow less");
+        stopWatch("the keys exceed the limit of " + maxBytes
+                + " bytes; raise --follow-max-bytes, or follow a narrower prefix");
         upstream.later(TOO_LARGE_DELAY, this::load);
     }
 
     private void stopWatch(String problem) {
         if (!problem.equals(loggedProblem) && !upstream.loop().isShuttingDown()) {
             loggedProblem = problem;
-            LOG.log(Level.WARNING, "the copy of {0} isn''t kept current for now: {1}", prefix, problem);
+            LOG.log(Level.WARNING, "the copy of {0} is not being updated, retrying: {1}", prefix, problem);
         }
         ViewWatch stopped = watch;
         watch = null;
@@ -305,7 +306,7 @@ final class PrefixView {
             long stall = ++stalls;
             upstream.later(MAX_STALL, () -> {
                 if (watch == this && isStalled && stalls == stall) {
-                    retry("the member doesn't report the progress of its watch");
+                    retry("the member does not respond to watch progress requests");
                 }
             });
         }
@@ -331,7 +332,7 @@ final class PrefixView {
 
         private void handle(WatchResponse response) {
             if (response.getCanceled()) {
-                retry(response.getCompactRevision() > 0 ? "the changes were compacted" : response.getCancelReason());
+                retry(response.getCompactRevision() > 0 ? "the history was compacted" : response.getCancelReason());
             } else if (response.getCreated()) {
                 onCreated(response.getHeader());
             } else if (entries != null) {
@@ -385,7 +386,7 @@ final class PrefixView {
             if (!upstream.loop().isShuttingDown()) {
                 upstream.loop().execute(() -> {
                     if (watch == this) {
-                        retry(failure.map(Throwable::getMessage).orElse("the member has ended the watch"));
+                        retry(failure.map(Throwable::getMessage).orElse("the member closed the watch stream"));
                     }
                 });
             }

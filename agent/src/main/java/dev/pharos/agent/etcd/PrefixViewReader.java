@@ -20,26 +20,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers range requests from the views of the followed prefixes, for callers that may read the whole prefix. The
- * cluster answers everything else, including all refusals.
+ * cluster answers everything else, including all rejections.
  *
  * <ul>
  *   <li>A linearizable read asks the cluster for the caller's permission and the current revision, and waits until the
  *       view has that revision.
  *   <li>A serializable read relies on a permission for a second, for values that were written before the check. It
- *       waits until the view has every revision that a local client has been told of, so clients see their own writes.
- *   <li>While no member answers, serializable reads use the last view. The last permission only covers values that
+ *       waits until the view has every revision that a local client has seen, so clients see their own writes.
+ *   <li>While no member responds, serializable reads use the last view. The last permission only covers values that
  *       were written before it was checked; in a cluster without users, also those just after.
  * </ul>
  */
 final class PrefixViewReader {
     private static final long PERMISSION_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long STALE_PERMISSION_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final Duration AWAY_AFTER = Duration.ofSeconds(1);
+    private static final Duration UNAVAILABLE_AFTER = Duration.ofSeconds(1);
     private static final Duration BACKGROUND_INTERVAL = Duration.ofMillis(500);
     private static final int MAX_PERMISSIONS = 10_000;
 
     /**
-     * What the cluster has said about a caller and a view.
+     * The result of a permission check for a caller and a view.
      *
      * @param revision of the cluster at that time
      * @param askedNanos no later than the check
@@ -74,15 +74,16 @@ final class PrefixViewReader {
     }
 
     /**
-     * Notices the end of an outage. In a cluster without users, it also lets a program read during the next one, even
-     * if it has never read before. Tokens aren't checked in the background, because that would keep them from expiring.
+     * Detects the end of an outage. In a cluster without users, it also lets a client read during the next outage, even
+     * if the client has never read before. Tokens are not checked in the background, because that would keep them from
+     * expiring.
      */
     private void checkInBackground(PrefixView view) {
         Probe probe = permissionProbe(CallerCredentials.ANONYMOUS, view);
         Permission known = permissions.getIfPresent(probe);
         Runnable repeat = () -> upstream.later(BACKGROUND_INTERVAL, () -> checkInBackground(view));
         if (known == null
-                || upstream.isAway()
+                || upstream.isUnavailable()
                 || (known.isGranted() && System.nanoTime() - known.askedNanos() > STALE_PERMISSION_NANOS / 2)) {
             check(probe, probe, result -> repeat.run());
         } else {
@@ -99,7 +100,7 @@ final class PrefixViewReader {
         return localReads;
     }
 
-    /** Returns how many of those were answered while the cluster was away. */
+    /** Returns how many of those were answered while the cluster was unavailable. */
     long staleReads() {
         return staleReads;
     }
@@ -141,7 +142,7 @@ final class PrefixViewReader {
             readLinearizable(read, view, probe);
         } else if (isFresh && view.isLive()) {
             answerWhenCurrent(read, view, probe);
-        } else if (upstream.isAway()) {
+        } else if (upstream.isUnavailable()) {
             answerStale(read, view, probe);
         } else {
             checkAndRead(read, view, probe);
@@ -204,7 +205,7 @@ final class PrefixViewReader {
             suspectOutage(read.caller());
             answerStale(read, view, probe);
         };
-        Future<?> timeout = upstream.loop().schedule(giveUp, AWAY_AFTER.toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> timeout = upstream.loop().schedule(giveUp, UNAVAILABLE_AFTER.toNanos(), TimeUnit.NANOSECONDS);
         check(probe, probe, result -> {
             if (!timeout.cancel(false)) {
                 return;
@@ -222,12 +223,12 @@ final class PrefixViewReader {
     /** A server may hold up a call because of its token, which must not count as an outage for other callers. */
     private void suspectOutage(CallerCredentials unanswered) {
         if (unanswered.equals(CallerCredentials.ANONYMOUS)) {
-            upstream.markAway();
+            upstream.markUnavailable();
             return;
         }
         probes.ask(Probe.REVISION, result -> {
             if (result.isUnavailable()) {
-                upstream.markAway();
+                upstream.markUnavailable();
             }
         });
     }
@@ -247,7 +248,7 @@ final class PrefixViewReader {
 
     private void answerIfCovered(RangeRead read, PrefixView view, Probe probe) {
         Permission known = permissions.getIfPresent(probe);
-        // Read before another check, so that one is enough even if the keys change all the time.
+        // Read before another check, so that one check is enough even if the keys change all the time.
         Optional<RangeResponse> response = view.read(read.request());
         long readAt = view.header().getRevision();
         if (known != null && known.isGranted() && isCovered(read, view, known.revision())) {
@@ -283,7 +284,7 @@ final class PrefixViewReader {
         }
     }
 
-    /** Sends a probe, and remembers its result as the permission that another one stands for. */
+    /** Sends a probe, and caches its result under the key {@code permission}. */
     private void check(Probe probe, Probe permission, Consumer<ReadProbes.Result> callback) {
         long askedNanos = System.nanoTime();
         long changesBefore = authChanges;

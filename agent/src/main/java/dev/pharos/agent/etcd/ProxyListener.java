@@ -36,7 +36,7 @@ public final class ProxyListener {
     /**
      * The address and its limits.
      *
-     * @param maxCalls of one connection at the same time
+     * @param maxCalls the maximum number of concurrent calls per connection
      */
     public record Options(
             InetSocketAddress address, Optional<ProxyTls> tls, Pings pings, int maxRequestBytes, int maxCalls) {}
@@ -104,7 +104,7 @@ public final class ProxyListener {
 
     /** Installs the handlers for a connection's protocol. gRPC closes connections that stay silent. */
     private static final class ProtocolDetector extends ByteToMessageDecoder {
-        /** HTTP/2 begins with "PRI", which is no method of HTTP/1.1. */
+        /** HTTP/2 begins with "PRI", which is not an HTTP/1.1 method. */
         private static final int PRI = ('P' << 16) | ('R' << 8) | 'I';
 
         private final Negotiator negotiator;

@@ -75,7 +75,7 @@ public final class ProxyMembers implements AutoCloseable {
         Put put = Put.of(options.prefix() + "/" + options.url(), entry).withLease(lease.id());
         whenDone(client.kv().async().put(put), (done, failure) -> {
             if (failure != null && !lease.lost().isDone()) {
-                LOG.log(Level.WARNING, "can''t register this proxy, still trying: {0}", failure.getMessage());
+                LOG.log(Level.WARNING, "cannot register this proxy, retrying: {0}", failure.getMessage());
                 CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS)
                         .execute(() -> register(lease));
             }

@@ -28,17 +28,17 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** TLS between local clients and the endpoint. New connections use the files as they are then. */
+/** TLS between local clients and the endpoint. New connections use the current contents of the files. */
 public final class ProxyTls {
     private static final System.Logger LOG = System.getLogger(ProxyTls.class.getName());
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** They can't be configured in etcd, so a list of cipher suites doesn't turn them off. */
+    /** etcd does not let users configure these suites, so a list of cipher suites doesn't turn them off. */
     private static final List<String> TLS_13_SUITES =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
     /**
-     * The files and choices.
+     * The TLS files and settings.
      *
      * @param clientAuthorities if given, clients need a certificate from one of them
      * @param protocols such as {@code TLSv1.3}
@@ -70,7 +70,8 @@ public final class ProxyTls {
         this.material = new ReloadingFiles<>(
                 files,
                 () -> load(options),
-                reason -> LOG.log(Level.WARNING, "the previous TLS files stay in use: {0}", reason));
+                reason -> LOG.log(
+                        Level.WARNING, "cannot reload the TLS files, so the previous ones remain in use: {0}", reason));
     }
 
     private static Material load(Options options) {
@@ -97,7 +98,7 @@ public final class ProxyTls {
                     builder.build(),
                     options.revocationList().map(PemFiles::loadRevocationLists).orElse(List.of()));
         } catch (SSLException | GeneralSecurityException unusable) {
-            throw new IllegalArgumentException("TLS can't be set up: " + unusable.getMessage(), unusable);
+            throw new IllegalArgumentException("cannot set up TLS: " + unusable.getMessage(), unusable);
         }
     }
 
@@ -109,7 +110,7 @@ public final class ProxyTls {
                 .map(suite -> suite.replaceFirst("_POLY1305$", "_POLY1305_SHA256"))
                 .toList();
         named.stream().filter(suite -> !supported.contains(suite)).findFirst().ifPresent(unknown -> {
-            throw new IllegalArgumentException("Java doesn't support the cipher suite " + unknown);
+            throw new IllegalArgumentException("this Java runtime does not support the cipher suite " + unknown);
         });
         return Stream.concat(named.stream(), TLS_13_SUITES.stream()).distinct().toList();
     }
@@ -155,7 +156,7 @@ public final class ProxyTls {
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             Throwable reason = cause.getCause() == null ? cause : cause.getCause();
             boolean isPlaintext = reason instanceof NotSslRecordException;
-            reject(ctx, isPlaintext ? "it doesn't use TLS; give it https://" : reason.toString());
+            reject(ctx, isPlaintext ? "it does not use TLS; give the client an https:// URL" : reason.toString());
         }
 
         private void reject(ChannelHandlerContext ctx, String reason) {

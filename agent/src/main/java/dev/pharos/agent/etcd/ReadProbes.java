@@ -28,8 +28,8 @@ import java.util.function.Consumer;
  * Asks the cluster for its current revision, and whether a caller may read a range of keys.
  *
  * <p>A probe is a transaction with the range in the branch that isn't taken. Servers check the permissions for both
- * branches, so it costs them the same for any number of keys. Equal probes share a request, but only one that is sent
- * after they were made: an earlier one could miss a write that the caller has seen.
+ * branches, so it costs them the same for any number of keys. Equal probes share a request, but only a request that is
+ * sent after they were made, because an earlier request could miss a write that the caller has seen.
  */
 final class ReadProbes {
     private static final long TIMEOUT_SECONDS = 10;
@@ -44,7 +44,7 @@ final class ReadProbes {
     }
 
     /**
-     * What is asked.
+     * A permission and revision check.
      *
      * @param keys that the caller must be allowed to read; empty to ask only for the revision
      * @param pastRevision that must be neither compacted nor in the future; 0 for none
@@ -81,12 +81,12 @@ final class ReadProbes {
     }
 
     /**
-     * The answer.
+     * The response.
      *
      * @param header has the revision; empty unless the status is OK
      */
     record Result(Status status, Metadata trailers, ResponseHeader header) {
-        /** Whether no member has answered, so that nothing is known about the caller's permissions. */
+        /** Whether no member has responded, so that nothing is known about the caller's permissions. */
         boolean isUnavailable() {
             return status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
         }
@@ -94,7 +94,7 @@ final class ReadProbes {
 
     private final Upstream upstream;
 
-    /** Has an entry while a request is scheduled or running, with those who wait for the next one. */
+    /** Has an entry while a request is scheduled or running, with the callbacks that wait for the next request. */
     private final Map<Probe, List<Consumer<Result>>> waiting = new HashMap<>();
 
     ReadProbes(Upstream upstream) {
@@ -155,7 +155,7 @@ final class ReadProbes {
             }
             Result result = new Result(status, trailers, header);
             if (!result.isUnavailable()) {
-                upstream.markAnswered();
+                upstream.markAvailable();
             }
             callbacks.forEach(callback -> callback.accept(result));
         }

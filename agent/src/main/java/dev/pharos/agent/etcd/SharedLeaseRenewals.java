@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * cluster, and only the cluster answers it: the agent never renews a lease for a client that has stopped asking.
  */
 final class SharedLeaseRenewals {
-    /** Of one local client. */
+    /** The limit for each local client. */
     private static final int MAX_OPEN_RENEWALS = 64;
 
     private static final int MAX_ATTEMPTS = 3;
@@ -125,9 +125,9 @@ final class SharedLeaseRenewals {
     }
 
     /**
-     * Servers answer renewals in their order, and end the stream at the first one that they refuse. The renewal of an
-     * expired lease waits for its revocation, so a client whose answer is overdue keeps the stream, and the others
-     * move. They all return to the common stream when they have their answers.
+     * Servers respond to renewals in order, and close the stream at the first renewal that they reject. The renewal of
+     * an expired lease waits for its revocation, so a client whose response is overdue keeps the stream, and the other
+     * clients move to new streams. All clients return to the common stream when they have their responses.
      */
     private final class SharedStream extends ClientCall.Listener<LeaseKeepAliveResponse> {
         private final CallerCredentials caller;
@@ -248,8 +248,9 @@ final class SharedLeaseRenewals {
                 first.client().end(status, trailers);
             } else if (!wasConnected || ++failedAttempts >= MAX_ATTEMPTS) {
                 failedAttempts = 0;
-                Status failure =
-                        status.isOk() ? Status.UNAVAILABLE.withDescription("the member ends the stream") : status;
+                Status failure = status.isOk()
+                        ? Status.UNAVAILABLE.withDescription("the member closed the keep-alive stream")
+                        : status;
                 unsent.stream()
                         .map(Renewal::client)
                         .distinct()

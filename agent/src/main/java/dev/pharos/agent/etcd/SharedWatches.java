@@ -74,7 +74,7 @@ final class SharedWatches {
         WatchFeed feed = open(new UpstreamWatchStream(upstream, topic.caller()), topic, startRevision);
         feeds.computeIfAbsent(topic, first -> new ArrayList<>(1)).add(feed);
         sharedFeeds.add(feed);
-        // The history that each feed may keep has shrunk. A quiet one wouldn't notice.
+        // The history that each feed may keep has shrunk. An idle feed would not trim itself.
         sharedFeeds.forEach(WatchFeed::trim);
         return Optional.of(feed);
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Keys with their values in memory. It answers range requests as a server does. */
 final class SortedKeyValues {
-    /** The objects of an entry. */
+    /** The estimated heap overhead of an entry. */
     private static final int ENTRY_OVERHEAD_BYTES = 200;
 
     private final NavigableMap<Bytes, KeyValue> entries = new TreeMap<>();

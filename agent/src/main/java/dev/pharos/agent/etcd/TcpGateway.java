@@ -114,7 +114,7 @@ public final class TcpGateway implements AutoCloseable {
             failedNanos.put(member, System.nanoTime());
             LOG.log(
                     Level.WARNING,
-                    "can''t reach {0}: {1}",
+                    "cannot connect to the member at {0}: {1}",
                     member.hostAndPort(),
                     result.cause().getMessage());
         }

@@ -28,7 +28,7 @@ final class Upstream {
     private final ClusterChannel channel;
     private final EventLoop loop;
     private long newestRevision;
-    private boolean isAway;
+    private boolean isUnavailable;
 
     Upstream(ClusterChannel channel, FairBudget responseMemory) {
         this.responseMemory = responseMemory;
@@ -59,17 +59,17 @@ final class Upstream {
                 listener);
     }
 
-    /** Whether a member has been asked in vain, and none has answered since. */
-    boolean isAway() {
-        return isAway;
+    /** Whether a request got no response, and no member has responded since. */
+    boolean isUnavailable() {
+        return isUnavailable;
     }
 
-    void markAway() {
-        isAway = true;
+    void markUnavailable() {
+        isUnavailable = true;
     }
 
-    void markAnswered() {
-        isAway = false;
+    void markAvailable() {
+        isUnavailable = false;
     }
 
     /** Opens an account for responses and events that wait for a local client. */
@@ -77,7 +77,7 @@ final class Upstream {
         return responseMemory.open(Tenant.of(call.client()), call.client());
     }
 
-    /** Returns the highest revision that a local client has been told of. No later read may be older. */
+    /** Returns the highest revision that a local client has seen. No later read may be older. */
     long newestRevision() {
         return newestRevision;
     }

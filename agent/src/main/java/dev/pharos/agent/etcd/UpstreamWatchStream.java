@@ -97,7 +97,7 @@ final class UpstreamWatchStream extends ClientCall.Listener<WatchResponse> {
         }
     }
 
-    /** Asks for a progress notification, once for all who ask at the same time. The cluster may not answer. */
+    /** Asks for a progress notification, once for all concurrent callers. The cluster may not respond. */
     void requestProgress() {
         if (!isProgressRequested) {
             isProgressRequested = true;

@@ -32,7 +32,7 @@ final class WatchFeed {
     /** What the cluster may still send to a paused stream. */
     private static final int WINDOW_BYTES = 1 << 20;
 
-    /** The objects of a parsed event. */
+    /** The estimated heap overhead of a parsed event. */
     private static final int EVENT_OVERHEAD_BYTES = 200;
 
     /** What subscribers of the same feed have in common. */
@@ -159,7 +159,7 @@ final class WatchFeed {
         return (long) event.getSerializedSize() + EVENT_OVERHEAD_BYTES;
     }
 
-    /** Asks the cluster for a new {@link #reportedRevision}. It may not answer. */
+    /** Asks the cluster for a new {@link #reportedRevision}. It may not respond. */
     void requestProgress() {
         stream.requestProgress();
     }

@@ -35,16 +35,16 @@ public final class AgentMemoryPlan implements AutoCloseable {
     /** The instances that have changed recently, for Eureka's delta. */
     public static final long EUREKA_CHANGE_BYTES = HEAP / 32;
 
-    /** Rendered answers of Consul's and Eureka's API. */
-    public static final long ANSWER_CACHE_BYTES = HEAP / 16;
+    /** Rendered responses of Consul's and Eureka's API. */
+    public static final long RESPONSE_CACHE_BYTES = HEAP / 16;
 
-    /** One answer. While it is rendered, it exists three times. */
-    public static final long MAX_ANSWER_BYTES = Math.min(256 * MIB, HEAP / 32);
+    /** One response. While it is rendered, it exists three times. */
+    public static final long MAX_RESPONSE_BYTES = Math.min(256 * MIB, HEAP / 32);
 
     /** The last results of Consul's queries for keys. */
     public static final long FOLLOWED_KEY_BYTES = HEAP / 16;
 
-    /** The keys of one answer, or the events of one revision of them. Eight such reads may run at a time. */
+    /** The keys of one response, or the events of one revision of them. Eight such reads may run at a time. */
     public static final int MAX_KEY_READ_BYTES = (int) Math.min(64 * MIB, HEAP / 128);
 
     /** The recent events of all shared watches, for clients that are slightly behind. */
@@ -59,10 +59,10 @@ public final class AgentMemoryPlan implements AutoCloseable {
     /** An idle connection to Consul's or Eureka's API. */
     public static final int HTTP_CONNECTION_BYTES = 12 << 10;
 
-    /** The connections to Consul's and Eureka's API with their requests and unread answers. */
+    /** The connections to Consul's and Eureka's API with their requests and unread responses. */
     static final long HTTP_BYTES = HEAP / 2;
 
-    /** One connection to the etcd endpoint gets less of this than a member gives the agent, so it can't use that up. */
+    /** One local connection gets a smaller share than a member gives the agent, so it cannot exhaust that share. */
     private static final long CALL_BYTES = 96 * MIB;
 
     private final HeapBudget budget = new HeapBudget(HEAP);
@@ -73,14 +73,15 @@ public final class AgentMemoryPlan implements AutoCloseable {
     public AgentMemoryPlan() {
         long caches = REGISTRATION_BYTES
                 + EUREKA_CHANGE_BYTES
-                + ANSWER_CACHE_BYTES
+                + RESPONSE_CACHE_BYTES
                 + FOLLOWED_KEY_BYTES
                 + WATCH_HISTORY_BYTES;
         HeapBudget.require(
                 RUNTIME_BYTES + REGISTRY_BYTES + caches + COPY_BYTES + LINK_FEED_BYTES < budget.capacityBytes(),
-                "the registry, the caches and one link must leave clients a pool");
-        HeapBudget.require(2 * MAX_ANSWER_BYTES <= ANSWER_CACHE_BYTES + 1, "the largest answer must be cached");
-        HeapBudget.require(MAX_KEY_READ_BYTES < FOLLOWED_KEY_BYTES, "the largest read of keys must be followed");
+                "the registry, the caches and one link must leave memory for clients");
+        HeapBudget.require(
+                2 * MAX_RESPONSE_BYTES <= RESPONSE_CACHE_BYTES + 1, "the largest response must fit into the cache");
+        HeapBudget.require(MAX_KEY_READ_BYTES < FOLLOWED_KEY_BYTES, "the largest key read must fit into the cache");
         budget.reserve("runtime", RUNTIME_BYTES);
         long millis = HeapBudget.REBALANCE_INTERVAL.toMillis();
         repeat(timer, budget::rebalance, millis, millis, TimeUnit.MILLISECONDS);
@@ -114,8 +115,8 @@ public final class AgentMemoryPlan implements AutoCloseable {
         return budget.share("http-connections", HTTP_BYTES);
     }
 
-    /** The keys that were read for answers that wait to be rendered. */
-    public FairBudget waitingAnswers() {
+    /** The keys that were read for responses that wait to be rendered. */
+    public FairBudget waitingResponses() {
         return budget.share("waiting-answers", HEAP / 8);
     }
 

@@ -7,8 +7,8 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * The instances whose checks fail on this machine. The registry may be away or refuse the change, and this agent still
- * knows better. Thread-safe.
+ * The instances whose checks fail on this machine. The agent excludes them from its own answers even if the registry is
+ * unavailable or rejects the change. Thread-safe.
  */
 public final class FailingInstances {
     private static final int MAX_INSTANCES = 10_000;
@@ -22,8 +22,8 @@ public final class FailingInstances {
     /**
      * A failed check.
      *
-     * @param host tells the instance from one in another site that has the same id
-     * @param until registrations that start later are not meant
+     * @param host distinguishes the instance from one in another site that has the same id
+     * @param until registrations that start later are not affected
      */
     private record Failure(String host, String reason, Instant until) {}
 
@@ -33,13 +33,13 @@ public final class FailingInstances {
         }
     }
 
-    /** Returns why an instance of the registry must get no calls; empty if nothing is known against it. */
-    public String reasonAgainst(ServiceInstance registered) {
+    /** Returns why an instance of the registry must get no calls; empty if it has no known failure. */
+    public String failureReason(ServiceInstance registered) {
         Failure failure = failures.get(Key.of(registered));
         return failure != null
                         && failure.host().equals(registered.host())
                         && !registered.registeredAt().isAfter(failure.until())
-                ? "failing, says this agent's check (" + failure.reason() + ")"
+                ? "failing this agent's check (" + failure.reason() + ")"
                 : "";
     }
 
@@ -52,7 +52,7 @@ public final class FailingInstances {
         }
     }
 
-    /** The registry may not learn of the deregistration for a while, so a failing instance stays ruled out. */
+    /** The registry may not learn of the deregistration for a while, so a failing instance stays excluded. */
     public void onDeregistered(ServiceInstance instance) {
         failures.computeIfPresent(
                 Key.of(instance), (key, last) -> new Failure(last.host(), last.reason(), Instant.now()));

@@ -20,9 +20,9 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
-/** A program to register and its health checks, as a file in YAML or JSON describes them. */
+/** An instance to register and its health checks, as a file in YAML or JSON describes them. */
 public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> checks) {
-    /** Longer than that of a program's own registration, so that it outlasts a restart of the agent. */
+    /** Longer than the TTL of an application's own registration, so that it outlasts a restart of the agent. */
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(30);
 
     private static final List<String> FIELDS = List.of(
@@ -33,10 +33,10 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
     private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
     /**
-     * What holds for all definitions of a folder.
+     * The defaults for all definitions in a directory.
      *
      * @param host the address of this machine
-     * @param attributes those of an instance whose definition has none
+     * @param attributes the attributes of an instance whose definition has none
      */
     public record Defaults(String host, InstanceAttributes attributes) {}
 
@@ -59,7 +59,7 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
             request = request.withPort(port.getKey(), port.getValue());
         }
         ServiceInstance instance = validate(request);
-        // The check goes to the address that others get, so it also fails if the program only listens on loopback.
+        // The check uses the advertised address, so it also fails if the application only listens on loopback.
         List<HealthCheck> checks = fields.has("checks")
                 ? checks(fields.list("checks"))
                 : List.of(HealthCheck.tcp(instance.host(), instance.port()));
@@ -73,7 +73,7 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
         return request.service() + "/" + request.id().orElse(address);
     }
 
-    /** Reads all scalars as texts, so that the version 1.10 stays what it is. */
+    /** Reads all scalars as strings, so that the version 1.10 stays what it is. */
     private static @Nullable Object load(String text) {
         try {
             return new Load(LoadSettings.builder()
@@ -83,7 +83,7 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
                     .loadFromString(text);
         } catch (YamlEngineException | StackOverflowError malformed) {
             throw new IllegalArgumentException(
-                    "this is neither YAML nor JSON, or a field has no value: " + malformed.getMessage(), malformed);
+                    "the file is neither YAML nor JSON, or a field has no value: " + malformed.getMessage(), malformed);
         }
     }
 
@@ -111,11 +111,11 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
         return ports;
     }
 
-    /** The registration itself starts only after the first check, when nobody waits for its errors any more. */
+    /** Validates early, because the registration starts only after the first check, too late to report errors. */
     private static ServiceInstance validate(RegistrationRequest request) {
         Duration ttl = request.options().ttl();
         if (ttl.toSeconds() < 2 || ttl.toDays() > 0 || ttl.toNanosPart() != 0) {
-            throw new IllegalArgumentException("ttl must be whole seconds, from 2s to less than 24h");
+            throw new IllegalArgumentException("ttl must be a whole number of seconds, at least 2s and less than 24h");
         }
         return new ServiceInstance(
                 request.service(),
@@ -143,8 +143,8 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
             if (checks.put(check.name(), check) != null
                     || checks.size() > MAX_CHECKS
                     || check.interval().compareTo(MIN_INTERVAL) < 0) {
-                throw new IllegalArgumentException(
-                        "a definition may have " + MAX_CHECKS + " different checks, with intervals of 100ms or more");
+                throw new IllegalArgumentException("a definition is limited to " + MAX_CHECKS
+                        + " checks; each must be distinct and have an interval of at least 100ms");
             }
         }
         return List.copyOf(checks.values());
@@ -183,12 +183,12 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
         Fields(@Nullable Object value, String place, List<String> known) {
             this(value instanceof Map<?, ?> map ? map : Map.of(), place);
             if (!(value instanceof Map)) {
-                throw new IllegalArgumentException(place + " must consist of names with values");
+                throw new IllegalArgumentException(place + " must be a map of names to values");
             }
             for (String name : names()) {
                 if (!known.isEmpty() && !known.contains(name)) {
-                    throw new IllegalArgumentException(
-                            place + " has the unknown field \"" + name + "\"; it may have " + String.join(", ", known));
+                    throw new IllegalArgumentException(place + " has the unknown field \"" + name
+                            + "\"; valid fields are " + String.join(", ", known));
                 }
             }
         }
@@ -208,7 +208,7 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
 
         Optional<String> text(String name) {
             if (has(name) && !(values.get(name) instanceof String)) {
-                throw expected(name, "a text");
+                throw expected(name, "a string");
             }
             return Optional.ofNullable((String) values.get(name));
         }
@@ -237,7 +237,7 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
 
         List<String> texts(String name) {
             if (!list(name).stream().allMatch(String.class::isInstance)) {
-                throw expected(name, "a list of texts");
+                throw expected(name, "a list of strings");
             }
             return list(name).stream().map(String.class::cast).toList();
         }

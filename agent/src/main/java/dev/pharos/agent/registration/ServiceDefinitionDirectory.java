@@ -38,10 +38,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one instance registered for each file in a folder. Thread-safe.
+ * Keeps one instance registered for each file in a directory. Thread-safe.
  *
- * <p>A file that becomes invalid keeps its last valid definition, and a folder that can't be read keeps all of them: a
- * typing error must not take a service down.
+ * <p>A file that becomes invalid keeps its last valid definition, and a directory that can't be read keeps all of them:
+ * a typing error must not take a service down.
  */
 public final class ServiceDefinitionDirectory implements AutoCloseable {
     private static final int MAX_DEFINITION_BYTES = 64 * 1024;
@@ -49,7 +49,7 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ServiceDefinitionDirectory.class.getName());
     private static final Pattern FILE_NAME = Pattern.compile("([^.].*)\\.(?:yaml|yml|json)");
 
-    private final Path folder;
+    private final Path directory;
     private final ServiceDefinition.Defaults defaults;
     private final DiscoveryClient discovery;
     private final FailingInstances failing;
@@ -59,9 +59,9 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
     @GuardedBy("this")
     private final Map<String, Definition> definitions = new TreeMap<>();
 
-    /** The programs that no file has any more, during a scan; by the names of their instances. */
+    /** During a scan, the instances that no file defines any more, by instance name. */
     @GuardedBy("this")
-    private final Map<String, RegisteredProgram> released = new HashMap<>();
+    private final Map<String, CheckedInstance> released = new HashMap<>();
 
     @GuardedBy("this")
     private Set<String> ignored = Set.of();
@@ -73,13 +73,13 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
     private boolean isClosed;
 
     /** @param error why the text isn't in use; empty if it is */
-    private record Definition(String text, String error, Optional<RegisteredProgram> program) {}
+    private record Definition(String text, String error, Optional<CheckedInstance> checked) {}
 
     /**
-     * What has become of a file.
+     * The state of one service definition.
      *
      * @param state {@code invalid}, {@code checking}, or the state of its registration
-     * @param problem for people; empty if all is well
+     * @param problem a human-readable description; empty if there is no problem
      */
     public record Status(String label, Optional<ServiceInstance> instance, String state, String problem) {
         /** Describes a registration. An error that isn't empty takes the place of its own problem. */
@@ -94,12 +94,12 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
 
     /** @param background deregisters instances, which blocks */
     public ServiceDefinitionDirectory(
-            Path folder,
+            Path directory,
             ServiceDefinition.Defaults defaults,
             DiscoveryClient discovery,
             FailingInstances failing,
             Executor background) {
-        this.folder = folder;
+        this.directory = directory;
         this.defaults = defaults;
         this.discovery = discovery;
         this.failing = failing;
@@ -113,25 +113,25 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
         }
         try {
             SortedMap<String, Path> files = files();
-            // A renamed file finds its program among these.
+            // A renamed file finds its instance among the released instances.
             for (String gone : definitions.keySet().stream()
                     .filter(name -> !files.containsKey(name))
                     .toList()) {
-                release(requireNonNull(definitions.remove(gone)).program());
+                release(requireNonNull(definitions.remove(gone)).checked());
             }
             for (Map.Entry<String, Path> file : files.entrySet()) {
                 read(file.getKey(), file.getValue());
             }
-            released.forEach((name, program) -> {
+            released.forEach((name, checked) -> {
                 LOG.log(Level.INFO, "deregistering {0}", name);
-                program.deregister(background);
+                checked.deregister(background);
             });
             released.clear();
             lastFailure = "";
         } catch (IOException | RuntimeException unreadable) {
             if (!lastFailure.equals(unreadable.toString())) {
                 lastFailure = unreadable.toString();
-                LOG.log(Level.WARNING, "can''t read {0}, so its services stay as they are: {1}", folder, lastFailure);
+                LOG.log(Level.WARNING, "cannot read {0}, so its services are unchanged: {1}", directory, lastFailure);
             }
         }
     }
@@ -139,10 +139,10 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
     @GuardedBy("this")
     private SortedMap<String, Path> files() throws IOException {
         SortedMap<String, Path> files = new TreeMap<>();
-        try (Stream<Path> all = Files.list(folder)) {
+        try (Stream<Path> all = Files.list(directory)) {
             all.forEach(file -> files.put(String.valueOf(file.getFileName()), file));
         } catch (NoSuchFileException missing) {
-            // A machine need not have the folder, but one that vanishes may only be in the middle of a replacement.
+            // The directory is optional, but if it disappears, it may be in the middle of being replaced.
             if (!definitions.isEmpty()) {
                 throw missing;
             }
@@ -152,7 +152,7 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
                 .collect(Collectors.toSet());
         for (String name : others) {
             if (!name.startsWith(".") && !ignored.contains(name)) {
-                LOG.log(Level.WARNING, "{0} is ignored, because it isn''t .yaml, .yml or .json", folder.resolve(name));
+                LOG.log(Level.WARNING, "ignoring {0}: not a .yaml, .yml or .json file", directory.resolve(name));
             }
         }
         ignored = others;
@@ -161,28 +161,28 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
     }
 
     @GuardedBy("this")
-    private void release(Optional<RegisteredProgram> program) {
-        if (program.isPresent()) {
-            released.put(program.get().instanceName(), program.get());
+    private void release(Optional<CheckedInstance> checked) {
+        if (checked.isPresent()) {
+            released.put(checked.get().instanceName(), checked.get());
         }
     }
 
     /** An instance keeps its registration through changes of its definition, so that consumers see no gap. */
     @GuardedBy("this")
-    private RegisteredProgram apply(String fileName, ServiceDefinition next, Optional<RegisteredProgram> before) {
+    private CheckedInstance apply(String fileName, ServiceDefinition next, Optional<CheckedInstance> before) {
         String instance = next.instanceName();
         definitions.forEach((other, definition) -> {
             if (!other.equals(fileName)
-                    && definition.program().map(RegisteredProgram::instanceName).equals(Optional.of(instance))) {
+                    && definition.checked().map(CheckedInstance::instanceName).equals(Optional.of(instance))) {
                 throw new IllegalArgumentException(
-                        other + " defines " + instance + " already; give one of them another id");
+                        other + " already defines " + instance + "; set a different id in one of the two files");
             }
         });
         release(before);
-        RegisteredProgram program = Objects.requireNonNullElseGet(
-                released.remove(instance), () -> new RegisteredProgram(next, discovery, failing));
-        program.apply(next);
-        return program;
+        CheckedInstance checked = Objects.requireNonNullElseGet(
+                released.remove(instance), () -> new CheckedInstance(next, discovery, failing));
+        checked.apply(next);
+        return checked;
     }
 
     @GuardedBy("this")
@@ -197,17 +197,18 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
             }
             if (!text.equals(before.text())
                     || !before.error().isEmpty()
-                    || before.program().isEmpty()) {
+                    || before.checked().isEmpty()) {
                 ServiceDefinition next = ServiceDefinition.parse(text, labelOf(name), defaults);
-                definitions.put(name, new Definition(text, "", Optional.of(apply(name, next, before.program()))));
+                definitions.put(name, new Definition(text, "", Optional.of(apply(name, next, before.checked()))));
                 LOG.log(Level.INFO, "registering {0}", file);
             }
         } catch (IOException | IllegalArgumentException invalid) {
             String error = invalid instanceof IOException ? invalid.toString() : String.valueOf(invalid.getMessage());
-            definitions.put(name, new Definition(text, error, before.program()));
+            definitions.put(name, new Definition(text, error, before.checked()));
             if (!error.equals(before.error())) {
-                String outcome =
-                        before.program().isPresent() ? "its last valid form stays in use" : "it isn't registered";
+                String outcome = before.checked().isPresent()
+                        ? "its last valid version remains in use"
+                        : "its service is not registered";
                 LOG.log(Level.WARNING, "{0} is invalid, so {1}: {2}", file, outcome, error);
             }
         }
@@ -220,29 +221,27 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
     public synchronized List<Status> statuses() {
         List<Status> statuses = new ArrayList<>();
         definitions.forEach((name, definition) -> statuses.add(definition
-                .program()
-                .map(program -> program.status(labelOf(name), definition.error()))
+                .checked()
+                .map(checked -> checked.status(labelOf(name), definition.error()))
                 .orElseGet(() -> new Status(labelOf(name), Optional.empty(), "invalid", definition.error()))));
         return statuses;
     }
 
-    /**
-     * Stops the checks, but leaves the instances registered: their programs still run, and the agent may be back soon.
-     */
+    /** Stops the checks, but leaves the instances registered: they still run, and the agent may be back soon. */
     @Override
     public synchronized void close() {
         isClosed = true;
-        definitions.values().forEach(definition -> definition.program().ifPresent(RegisteredProgram::stop));
+        definitions.values().forEach(definition -> definition.checked().ifPresent(CheckedInstance::stop));
     }
 
     /**
      * The registration of one instance, whose status follows its checks. Thread-safe.
      *
-     * <p>It takes over the key of an earlier run of the agent. New checks don't know yet that the program was healthy,
+     * <p>It takes over the key of an earlier run of the agent. New checks don't know yet that the instance was healthy,
      * so their first bad result only counts if it lasts. Therefore neither a restart of the agent nor a changed
-     * definition takes a healthy program out of service.
+     * definition takes a healthy instance out of service.
      */
-    private static final class RegisteredProgram {
+    private static final class CheckedInstance {
 
         private final DiscoveryClient discovery;
         private final FailingInstances failing;
@@ -263,7 +262,7 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
         @GuardedBy("this")
         private boolean areChecksTrusted;
 
-        RegisteredProgram(ServiceDefinition definition, DiscoveryClient discovery, FailingInstances failing) {
+        CheckedInstance(ServiceDefinition definition, DiscoveryClient discovery, FailingInstances failing) {
             this.definition = definition;
             this.discovery = discovery;
             this.failing = failing;
@@ -287,12 +286,12 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
                     HealthMonitor.start(next.request().service(), FlapDampingOptions.defaults(), next.checks());
             monitor = Optional.of(started);
             started.publishTo((status, reason) -> publish(current, status, reason));
-            long patience = next.checks().stream()
+            long graceMillis = next.checks().stream()
                     .mapToLong(check -> check.interval().toMillis() * check.fall())
                     .max()
                     .orElseThrow();
             CompletableFuture.delayedExecutor(
-                            Math.min(patience, next.request().options().ttl().toMillis() / 3), TimeUnit.MILLISECONDS)
+                            Math.min(graceMillis, next.request().options().ttl().toMillis() / 3), TimeUnit.MILLISECONDS)
                     .execute(() -> trustChecks(current, started));
         }
 

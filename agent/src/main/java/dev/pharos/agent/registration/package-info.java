@@ -1,6 +1,6 @@
 /**
- * Registration for programs that can't register themselves: {@link ServiceDefinitionDirectory} keeps the services of a
- * folder's files checked and registered.
+ * Registration for applications that cannot register themselves: {@link ServiceDefinitionDirectory} health-checks and
+ * registers the services that the files in a directory define.
  *
  * <p>Threads: any. Checks run on the client's callback threads.
  */

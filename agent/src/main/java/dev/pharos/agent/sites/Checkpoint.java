@@ -68,7 +68,7 @@ record Checkpoint(long cluster, List<String> urls, long revision, long keysHash,
         return new Checkpoint(cluster, urls, revision, keysHash ^ hash(key), putRevision, putHash);
     }
 
-    /** Not a CRC: those of similar keys cancel each other out. */
+    /** Not a CRC, because the CRCs of similar keys cancel each other out. */
     private static long hash(Bytes bytes) {
         return UUID.nameUUIDFromBytes(bytes.toByteArray()).getLeastSignificantBits();
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one prefix of another site into this one. The agents that have such a link elect one of them.
+ * Copies one prefix of another site into this one. The agents that have such a link elect a leader.
  *
  * <p><b>Guarantee.</b> Whenever its checkpoint is complete, the copy equals what the source had to copy at that
  * revision. An agent that has lost the election writes nothing. Nothing here waits for the source: the link starts,
@@ -48,7 +48,7 @@ public final class ImportLink implements AutoCloseable {
     private final Election election;
     private final LeaderSelector selector;
 
-    /** How long this agent fails before it lets another one try. Owned by the leader's thread, like the next fields. */
+    /** How long this agent retries before it yields leadership. Owned by the leader's thread, like the next fields. */
     private final ExponentialBackoff turns = new ExponentialBackoff(Duration.ofSeconds(10), Duration.ofMinutes(5));
 
     private int maxOperations = SiteCopy.MAX_OPERATIONS;
@@ -69,7 +69,7 @@ public final class ImportLink implements AutoCloseable {
         target.dispatcher().serialExecutor().execute(this::checkFlags);
     }
 
-    /** An agent that only stands by would otherwise show its mistakes when it is needed. */
+    /** Checks the flags at startup, because a standby agent would otherwise fail only when it has to take over. */
     private void checkFlags() {
         try {
             // The condition never holds, but the cluster checks the permission.
@@ -82,7 +82,7 @@ public final class ImportLink implements AutoCloseable {
             source.identify(last.flatMap(pair -> Checkpoint.decode(pair.value())));
         } catch (LinkException | CallFailedException failure) {
             if (!(failure instanceof CallFailedException call && call.isClientClosed())) {
-                LOG.log(System.Logger.Level.WARNING, "{0} would not work now: {1}", options, failure.getMessage());
+                LOG.log(System.Logger.Level.WARNING, "{0} failed at startup: {1}", options, failure.getMessage());
             }
         }
     }
@@ -103,10 +103,10 @@ public final class ImportLink implements AutoCloseable {
     }
 
     private void lead(Leadership leadership) throws InterruptedException {
-        LOG.log(System.Logger.Level.INFO, "this agent runs {0}", options);
+        LOG.log(System.Logger.Level.INFO, "this agent now runs {0}", options);
         LinkReporter reporter = new LinkReporter(source, leadership.guard());
         KeySelector keys = new KeySelector(options);
-        // Separate, so that a long outage does not delay the first retry after a refusal.
+        // Separate, so that a long outage does not delay the first retry after a rejection.
         ExponentialBackoff reconnects = new ExponentialBackoff(Duration.ofMillis(100), MAX_RECONNECT_DELAY);
         ExponentialBackoff rejections = new ExponentialBackoff(Duration.ofMillis(100), Duration.ofSeconds(30));
         long turnEndNanos = System.nanoTime() + turns.nextDelay().toNanos();
@@ -158,7 +158,7 @@ public final class ImportLink implements AutoCloseable {
         return failure instanceof CallFailedException call && call.isTransient();
     }
 
-    /** Returns whether this agent goes on. If another one waits, it may have the right flags, or a better network. */
+    /** Returns whether this agent continues to lead. A standby agent may have correct flags or a better network. */
     private boolean onFailure(
             RuntimeException failure, Leadership leadership, LinkReporter reporter, long turnEndNanos) {
         // A replay would come to the same change again, even if the source has corrected it since.
@@ -174,20 +174,19 @@ public final class ImportLink implements AutoCloseable {
             }
             return System.nanoTime() - turnEndNanos < 0 || election.candidates().size() < 2;
         } catch (CallFailedException | LinkException ownCluster) {
-            LOG.log(System.Logger.Level.DEBUG, "{0} can''t report its failure: {1}", options, ownCluster.getMessage());
+            LOG.log(System.Logger.Level.DEBUG, "{0} cannot report its failure: {1}", options, ownCluster.getMessage());
             return true;
         }
     }
 
     private static String describe(RuntimeException failure) {
         if (failure instanceof CallFailedException) {
-            return failure.getMessage()
-                    + " (the agent reaches the source with --import, --import-cacert and --import-user)";
+            return failure.getMessage() + " (check the agent's --import, --import-cacert and --import-user)";
         }
         return failure instanceof LinkException ? String.valueOf(failure.getMessage()) : failure.toString();
     }
 
-    /** Callers already ignore a dropped copy. This removes it for those who read the keys. */
+    /** Callers already ignore a dropped copy. This also removes it for clients that read the keys directly. */
     private void empty(SiteCopy copy) {
         copy.checkpoint().ifPresent(last -> {
             copy.apply(copy.difference(options.prefix(), Map.of()), last.incomplete());

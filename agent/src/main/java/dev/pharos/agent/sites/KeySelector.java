@@ -28,7 +28,7 @@ final class KeySelector {
     private static final int MAX_SKIPPED = 100;
     private static final int MAX_SHOWN_CHARS = 200;
 
-    /** A larger pair might not fit into a request beside its checkpoint, and would stop the link. */
+    /** A larger pair might not fit into a request together with its checkpoint, and would stop the link. */
     private static final int MAX_KEY_BYTES = 1 << 10;
 
     private static final int MAX_VALUE_BYTES = 1 << 20;
@@ -50,7 +50,7 @@ final class KeySelector {
         if (skipped.isEmpty()) {
             return oversized.keySet().stream()
                     .findAny()
-                    .map(service -> shorten(service) + " was too large, and may lack instances")
+                    .map(service -> shorten(service) + " exceeded its size limit, so instances may be missing")
                     .orElse("");
         }
         String others = (skipped.size() == MAX_SKIPPED ? "at least " : "") + (skipped.size() - 1);
@@ -174,7 +174,7 @@ final class KeySelector {
             return FailoverPolicy.of(DiscoveryJsonCodec.decodeSettings(settings.value()))
                     .isExported();
         } catch (MalformedValueException malformed) {
-            skip(settings, "can't be read, so the service isn't exported");
+            skip(settings, "cannot be decoded, so the service is not exported");
             return false;
         }
     }
@@ -183,9 +183,9 @@ final class KeySelector {
     private boolean admits(KeyValue pair, long groupBytes) {
         Optional<String> flaw;
         if (pair.key().length() > MAX_KEY_BYTES || pair.value().length() > MAX_VALUE_BYTES) {
-            flaw = Optional.of("is too large: a key may have 1 KiB, and a value 1 MiB");
+            flaw = Optional.of("is too large: keys are limited to 1 KiB, and values to 1 MiB");
         } else if (!options.isRegistry()) {
-            flaw = Optional.of("has a lease, like a lock or an election, and these are never copied")
+            flaw = Optional.of("has a lease; keys with leases, such as locks and elections, are never copied")
                     .filter(any -> pair.lease() != 0);
         } else if (groupBytes > limitFor(pair.key()) && !isSettings(pair.key())) {
             oversized.put(options.groupOf(pair.key()), SiteCopy.sizeOf(pair.key(), pair.value()));
@@ -208,7 +208,7 @@ final class KeySelector {
             };
             return Optional.empty();
         } catch (MalformedValueException | IllegalArgumentException malformed) {
-            return Optional.of("can't be read: " + shorten(String.valueOf(malformed.getMessage())));
+            return Optional.of("cannot be decoded: " + shorten(String.valueOf(malformed.getMessage())));
         }
     }
 
@@ -218,7 +218,7 @@ final class KeySelector {
         }
     }
 
-    /** Anybody in the source may have written the text. */
+    /** Sanitizes a string that any client of the source site may have written. */
     private static String shorten(String text) {
         return TerminalText.line(text.length() > MAX_SHOWN_CHARS ? text.substring(0, MAX_SHOWN_CHARS) + "..." : text);
     }

@@ -29,12 +29,12 @@ public record LinkOptions(
             reject(
                     prefix,
                     List.of(SiteKeys.COPIES, SiteKeys.LINKS, "."),
-                    "copies are never exported again; import from their home");
+                    "copies are never exported again; import the keys from their home site");
             reject(
                     prefix,
                     List.of(registry.rootPrefix(), registry.folder() + "."),
                     "services are imported if they have the setting export=true");
-            reject(prefix, COORDINATION, "a copy of a lock, an election or a queue would not exclude anybody");
+            reject(prefix, COORDINATION, "a copy of a lock, an election or a queue cannot provide mutual exclusion");
         }
     }
 
@@ -42,7 +42,7 @@ public record LinkOptions(
         for (String other : reserved) {
             if (prefix.startsWith(other) || other.startsWith(prefix)) {
                 throw new IllegalArgumentException(
-                        "can't import the prefix \"" + prefix + "\", which overlaps " + other + ": " + reason);
+                        "cannot import the prefix \"" + prefix + "\", which overlaps " + other + ": " + reason);
             }
         }
     }

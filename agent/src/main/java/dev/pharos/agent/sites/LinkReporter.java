@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the programs of this site how far a copy can be trusted. It renews the leases of two marker keys after each
- * confirmation, and only then. So the markers end by themselves if the link or its agent does, without a common clock,
- * and a working link writes only its report, once a minute. Not thread-safe.
+ * Tells the clients of this site how current a copy is. It renews the leases of two marker keys after each
+ * confirmation, and only then. The markers therefore expire if the link or its agent stops, without a common clock, and
+ * a working link writes only its report, once a minute. Not thread-safe.
  */
 final class LinkReporter {
     private static final System.Logger LOG = System.getLogger(LinkReporter.class.getName());
@@ -44,7 +44,7 @@ final class LinkReporter {
     private long writtenAtNanos;
     private boolean hasSucceeded;
 
-    /** Whether the reported problem is one that may pass by itself. */
+    /** Whether the reported problem is transient. */
     private boolean isTransient;
 
     LinkReporter(LinkSource source, Compare isLeader) {
@@ -92,7 +92,7 @@ final class LinkReporter {
         boolean startsOrEndsSkipping =
                 skipped.isEmpty() != (written == null || written.skipped().isEmpty());
         if (startsOrEndsSkipping && !skipped.isEmpty()) {
-            LOG.log(System.Logger.Level.WARNING, "{0} leaves keys out: {1}", options, skipped);
+            LOG.log(System.Logger.Level.WARNING, "{0} skips some keys: {1}", options, skipped);
         }
         if (!wasWorking || !writes.isEmpty() || startsOrEndsSkipping || isReportOld()) {
             write("", skipped, writes);
@@ -103,7 +103,7 @@ final class LinkReporter {
         hasSucceeded = true;
     }
 
-    /** Goes on with the lease of an earlier agent. Returns the put of a marker that needs a new lease. */
+    /** Reuses the lease of an earlier agent. Returns the put of a marker that needs a new lease. */
     private Optional<Operation> renew(String key, Duration ttl) {
         String seconds = Long.toString(ttl.toSeconds());
         Optional<KeyValue> marker =
@@ -121,15 +121,15 @@ final class LinkReporter {
         return Optional.of(Put.of(key, seconds).withLease(target.leases().grant(Duration.ofSeconds(ttl.toSeconds()))));
     }
 
-    /** Attempts fail with ever new words, so the same kind of failure is reported once a minute at most. */
-    void onFailure(String problem, boolean mayPass) {
+    /** The message varies between attempts, so the same kind of failure is reported at most once a minute. */
+    void onFailure(String problem, boolean isNowTransient) {
         String text = problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_CHARS));
         if (written == null
                 || isWorking()
-                || mayPass != isTransient
-                || (!text.equals(written.problem()) && (!mayPass || isReportOld()))) {
-            isTransient = mayPass;
-            LOG.log(System.Logger.Level.WARNING, "{0} is broken, and keeps trying: {1}", options, text);
+                || isNowTransient != isTransient
+                || (!text.equals(written.problem()) && (!isNowTransient || isReportOld()))) {
+            isTransient = isNowTransient;
+            LOG.log(System.Logger.Level.WARNING, "{0} failed, retrying: {1}", options, text);
             if (confirmation.isEmpty()) {
                 confirmation = target.kv()
                         .get(reportKey())

@@ -43,7 +43,7 @@ final class LinkSession {
     private final LinkOptions options;
     private int exportsInARow;
 
-    /** Whether the last replay has been given up, because a comparison is faster. */
+    /** Whether the last replay was abandoned, because a comparison is faster. */
     private boolean isOverrun;
 
     /** Whether the feed has left out a huge revision of the known history, which may have deleted all keys. */
@@ -126,9 +126,10 @@ final class LinkSession {
                 pair -> state.updateAndGet(
                         before -> before.toggleKey(pair.key()).withPut(pair)));
         if (wanted.isEmpty() && copy.size() > 0 && copy.checkpoint().isPresent() && !hasSkippedRevision) {
-            throw new LinkException("the source suddenly has nothing to copy, and may have lost its data; restore it,"
-                    + " or empty the copy with: pharos sites accept "
-                    + options.site().site());
+            throw new LinkException(
+                    "the source site no longer has any keys to copy and may have lost its data; restore the source,"
+                            + " or empty the copy with: pharos sites accept "
+                            + options.site().site());
         }
         Checkpoint reached = requireNonNull(state.get());
         List<Change> changes = copy.difference(options.prefix(), wanted);
@@ -137,7 +138,7 @@ final class LinkSession {
         hasSkippedRevision = false;
         LOG.log(
                 System.Logger.Level.INFO,
-                "{0} has compared the states at revision {1}; keys: {2}, writes: {3}",
+                "{0} synchronized the copy with the source at revision {1}; keys: {2}, writes: {3}",
                 options,
                 Long.toString(now.getRevision()),
                 wanted.size(),

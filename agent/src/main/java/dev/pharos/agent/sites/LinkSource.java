@@ -24,8 +24,8 @@ record LinkSource(Client client, Client target, LinkOptions options) {
     /**
      * Returns the id and the current revision of the source.
      *
-     * @param last of the copy so far
-     * @throws LinkException if it is this site's own cluster, or another one than the name stood for
+     * @param last the checkpoint of the existing copy
+     * @throws LinkException if it is this site's own cluster, or not the cluster from which the copy was made
      */
     ResponseHeader identify(Optional<Checkpoint> last) {
         String name = options.site().site();
@@ -36,21 +36,21 @@ record LinkSource(Client client, Client target, LinkOptions options) {
         if (source.getClusterId() == before.getClusterId()
                 && before.getRevision() <= source.getRevision()
                 && source.getRevision() <= Futures.await(header(target, ownKey)).getRevision()) {
-            throw new LinkException("a site can't import itself: --import " + name + " has the cluster of --endpoints;"
-                    + " give it the URLs of the other site");
+            throw new LinkException("a site cannot import itself: --import " + name
+                    + " points to the same cluster as --endpoints; specify the URLs of the other site");
         }
         if (last.isPresent()
                 && Collections.disjoint(last.get().urls(), urls())
                 && findHistory(last.get(), source) == Checkpoint.History.OTHER) {
             throw new LinkException("two sources have the name " + name + ": the copy is from "
                     + String.join(",", last.get().urls())
-                    + ", and this agent has another cluster at " + String.join(",", urls())
-                    + "; correct its --import, or if the site has moved, run: pharos sites accept " + name);
+                    + ", but this agent imports a different cluster at " + String.join(",", urls())
+                    + "; correct --import, or if the site has moved, run: pharos sites accept " + name);
         }
         return source;
     }
 
-    /** Asks each URL of the source. Those that don't answer prove nothing. */
+    /** Asks each URL of the source. Those that don't respond prove nothing. */
     void requireOneCluster(ResponseHeader expected) {
         List<Client> members = client.endpoints().size() < 2
                 ? List.of()

@@ -39,8 +39,8 @@ import java.util.stream.Stream;
  * The copy of one prefix in this site's cluster, and its contents in memory. Keys are those of the source.
  *
  * <p><b>Guarantee.</b> Each transaction has the checkpoint that its data leads to, and applies only while this agent
- * leads and nobody else has moved the checkpoint. Changes that fit into one transaction are atomic. Between the parts
- * of larger ones, the checkpoint says that the copy is incomplete.
+ * leads and no other client has changed the checkpoint. Changes that fit into one transaction are atomic. Between the
+ * parts of larger ones, the checkpoint says that the copy is incomplete.
  *
  * <p>After any failure, the memory may differ from the cluster: load a new object. Not thread-safe.
  */
@@ -53,7 +53,7 @@ final class SiteCopy {
     /** What a pair costs in a store and in memory, besides its key and value. */
     private static final int PAIR_OVERHEAD = 100;
 
-    /** A link leaves the rest of the quota to the programs of this site. */
+    /** A link leaves the rest of the quota to the applications of this site. */
     private static final int MAX_QUOTA_PERCENT = 80;
 
     /** For etcd before 3.6, which doesn't report its quota. */
@@ -68,7 +68,7 @@ final class SiteCopy {
     private final Bytes copyPrefix;
     private final String checkpointKey;
 
-    /** With the staged changes, like the sizes. */
+    /** Includes the staged changes, as do the sizes. */
     private final NavigableMap<Bytes, Bytes> values = new TreeMap<>();
 
     private final Map<String, Long> groupBytes = new HashMap<>();
@@ -212,7 +212,7 @@ final class SiteCopy {
                 && stagedBytes + moreBytes <= (long) maxOperations * BYTES_PER_OPERATION;
     }
 
-    /** A later change of a key replaces a staged one. But callers must see that an instance drained before it went. */
+    /** A later change of a key replaces a staged one, but callers must see an instance drain before its removal. */
     private boolean hidesStagedStep(Change change) {
         return change.value().isEmpty() && staged.containsKey(change.key()) && options.isInstance(change.key());
     }
@@ -240,10 +240,10 @@ final class SiteCopy {
         if (!onlyRemoves && (written > allowance || System.nanoTime() - allowanceEndNanos > 0)) {
             long free = freeBytes() - stagedBytes;
             if (written > free) {
-                throw new LinkException("the copy would take this site's store beyond " + MAX_QUOTA_PERCENT
-                        + "% of its quota; compact the history, raise --quota-backend-bytes, or import less");
+                throw new LinkException("the copy would fill this site's store beyond " + MAX_QUOTA_PERCENT
+                        + "% of its quota; compact the history, raise --quota-backend-bytes, or import less data");
             }
-            // Other links and programs write, too.
+            // Other links and applications write, too.
             allowance = free / 8;
             allowanceEndNanos = System.nanoTime() + STATUS_TIMEOUT.toNanos();
         }
@@ -253,7 +253,8 @@ final class SiteCopy {
     static void requireSize(LinkOptions options, long size) {
         if (size > options.maxBytes()) {
             throw new LinkException("the source has more than " + options.maxBytes()
-                    + " bytes to copy; remove or unexport some there, or raise --import-max-bytes");
+                    + " bytes to copy; delete keys or export fewer services in the source site, or raise"
+                    + " --import-max-bytes");
         }
     }
 
@@ -264,7 +265,7 @@ final class SiteCopy {
             long quota = status.getDbSizeQuota() > 0 ? status.getDbSizeQuota() : DEFAULT_QUOTA_BYTES;
             return quota / 100 * MAX_QUOTA_PERCENT - status.getDbSizeInUse();
         } catch (CallFailedException failure) {
-            // Some versions of etcd tell only root.
+            // Some versions of etcd report the status only to root.
             if (failure.is(EtcdError.PERMISSION_DENIED)) {
                 return DEFAULT_QUOTA_BYTES;
             }
@@ -296,7 +297,8 @@ final class SiteCopy {
     void verify() {
         flush();
         if (guarded(allKeys().countOnly()).get(0).count() != values.size()) {
-            throw new LinkException("somebody has changed the copy; it will be compared with its source");
+            throw new LinkException(
+                    "another client has modified the copy; the link will synchronize it with the source again");
         }
     }
 
@@ -304,7 +306,7 @@ final class SiteCopy {
         Compare isUnmoved = Compare.modRevision(checkpointKey, Compare.Operator.EQUAL, checkpointModRevision);
         TxnResult result = target.kv().commit(Txn.when(isLeader, isUnmoved).then(operations));
         if (!result.succeeded()) {
-            throw new LinkException("another agent has taken over, or the checkpoint was changed");
+            throw new LinkException("another agent has taken over the link, or the checkpoint was modified");
         }
         return result;
     }

@@ -103,12 +103,14 @@ final class SourceFeed implements WatchListener, AutoCloseable {
         return !isEmpty() && System.nanoTime() - caughtUpNanos > limitNanos;
     }
 
-    /** Waits until the source has answered the watch, or has failed to. Any later reconnect ends the feed. */
+    /** Waits until the source has created or rejected the watch. Any later reconnect ends the feed. */
     void awaitOpen() throws InterruptedException {
         Item first = next();
         for (int reads = 0; first instanceof Confirmed; reads++) {
             if (reads == MAX_READS_BEFORE_OPEN) {
-                throw new LinkException("the source answers reads, but opens no watch; check the proxies on the way");
+                throw new LinkException(
+                        "the source site responds to reads but does not create the watch; check any proxies between"
+                                + " the sites");
             }
             // A confirmation is only a read, and says nothing about the watch.
             first = next();
@@ -153,8 +155,9 @@ final class SourceFeed implements WatchListener, AutoCloseable {
     private static Ended endOf(Throwable failure) {
         Throwable cause = CompletionCause.of(failure);
         if (cause instanceof TimeoutException) {
-            return new Ended(Optional.of(
-                    new LinkException("the source has changes, but sends none; check the proxies on the way")));
+            return new Ended(Optional.of(new LinkException(
+                    "the source site has changes, but the watch delivers none; check any proxies between the"
+                            + " sites")));
         }
         return new Ended(cause instanceof CallFailedException call ? Optional.of(call) : Optional.empty());
     }

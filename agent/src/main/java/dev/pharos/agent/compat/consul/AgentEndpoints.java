@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * Runs on the thread of the local services.
  */
 record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view) {
-    /** Clients choose their requests by it. */
+    /** The reported Consul version, from which clients decide which requests to send. */
     private static final String VERSION = "1.7.3";
 
     private static final CompletableFuture<Reply> DONE = CompletableFuture.completedFuture(Reply.empty(200));
@@ -67,18 +67,18 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
             case "check/warn/" -> report(call, Health.DEGRADED, call.text("note"));
             default -> report(call, Health.FAILING, call.text("note"));
         };
-        return written == PublishedInstances.UNCHANGED || !view.absence().isZero()
+        return written == PublishedInstances.UNCHANGED || !view.outageDuration().isZero()
                 ? DONE
                 : written.thenCompose(done -> view.afterWrite()).thenCompose(seen -> DONE);
     }
 
     /**
-     * Chooses the registration that a caller means among those that have an ID: its own, or else the only one that it
-     * may change. The node's checks count for all services, so they come first for whoever may change them.
+     * Chooses among the registrations with the same ID: the caller's own, or else the only one that the caller may
+     * change. The node's checks apply to all services, so they take precedence for callers that may change them.
      */
     private Optional<Entry> choose(ConsulRequest call, List<Entry> candidates) {
         List<Entry> writable = candidates.stream()
-                .filter(entry -> call.user().rights().mayWrite(local.keysOf(entry.key())))
+                .filter(entry -> call.user().permissions().mayWrite(local.keysOf(entry.key())))
                 .toList();
         if (writable.isEmpty()) {
             candidates.forEach(entry -> call.user().requireWrite(local.keysOf(entry.key())));
@@ -91,7 +91,7 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
             throw new HttpStatusException(
                     409,
                     "the users " + writable.stream().map(Entry::owner).toList()
-                            + " each have this ID on this agent; send the request as one of them");
+                            + " have each registered this ID on this agent; send the request as one of these users");
         }
         return own.or(() -> writable.stream().findAny());
     }
@@ -151,7 +151,8 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
     private CompletableFuture<?> report(ConsulRequest call, Health health, String output) {
         String id = call.argument();
         List<Entry> candidates = local.withCheck(id).stream()
-                .filter(found -> found.service() == null || call.user().rights().mayWrite(local.keysOf(found.key())))
+                .filter(found ->
+                        found.service() == null || call.user().permissions().mayWrite(local.keysOf(found.key())))
                 .toList();
         Entry entry = choose(call, candidates)
                 .filter(found ->
@@ -199,7 +200,7 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
     private Reply service(ConsulRequest call) {
         if (call.request().parameter("hash").isPresent()) {
             throw new HttpStatusException(
-                    501, "waiting for a hash isn't supported; wait for an index of /v1/health/service/NAME");
+                    501, "hash-based blocking queries are not supported; use /v1/health/service/NAME with an index");
         }
         JsonObject service = services(call)
                 .map(AgentEndpoints::serviceOf)
@@ -239,12 +240,12 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
                 .build();
     }
 
-    /** If several registrations have an ID, those of other users than the caller are shown as {@code ID/SERVICE}. */
+    /** If several registrations have the same ID, those of other users are shown as {@code ID/SERVICE}. */
     private Stream<Entry> readable(ConsulRequest call) {
         List<Entry> entries = local.entries().stream()
                 .filter(entry -> entry.service() == null
                         || call.user()
-                                .rights()
+                                .permissions()
                                 .mayRead(keys.servicePrefix(entry.key().name())))
                 .toList();
         Multiset<String> ids = HashMultiset.create(
@@ -279,7 +280,7 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
                 .toList();
     }
 
-    /** The status is the health, for load balancers that ask. */
+    /** The HTTP status reflects the health, for load balancers that poll this path. */
     private Reply health(ConsulRequest call, boolean isById) {
         List<Entry> found = services(call)
                 .filter(entry ->
@@ -309,7 +310,7 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
         return new Reply(status, body.headers(), body.body()).with(Map.of("X-Consul-Reason", reason));
     }
 
-    /** In this answer only, Consul spells out the fields of a definition, and leaves them empty. */
+    /** In this response only, Consul spells out the fields of a definition, and leaves them empty. */
     private static JsonObject withEmptyDefinition(JsonObject check) {
         check.add(
                 "Definition",

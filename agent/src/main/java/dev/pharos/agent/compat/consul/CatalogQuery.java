@@ -8,9 +8,9 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import dev.pharos.agent.compat.AnswerWriter;
 import dev.pharos.agent.compat.GuardedView;
 import dev.pharos.agent.compat.HttpStatusException;
+import dev.pharos.agent.compat.ResponseWriter;
 import dev.pharos.agent.compat.consul.ConsulInstance.Node;
 import dev.pharos.agent.compat.consul.IndexedCatalog.Entry;
 import dev.pharos.formats.registry.DiscoveryKeys;
@@ -107,7 +107,7 @@ final class CatalogQuery {
                 site, kind.isOfOneService() ? GuardedView.fold(call.argument()) : "", kind.route.startsWith("health/"));
     }
 
-    /** Lists of many services leave out what the user may not read. For one service, that would look like none. */
+    /** Lists of many services leave out what the user may not read. A single service would look empty, so it fails. */
     void requireRead(IndexedCatalog.State state) {
         if (kind.isOfOneService()
                 && !mayRead(GuardedView.fold(call.argument()))
@@ -117,7 +117,7 @@ final class CatalogQuery {
     }
 
     private boolean mayRead(String service) {
-        return call.user().rights().mayRead(keys.rootPrefix() + service + "/");
+        return call.user().permissions().mayRead(keys.rootPrefix() + service + "/");
     }
 
     /** Like a name in DNS, a request that names its site gets no instances of others. */
@@ -137,10 +137,10 @@ final class CatalogQuery {
             IndexedCatalog.Service service = state.services().get(GuardedView.fold(call.argument()));
             Reply reply = answer(entries, hasNodes, state);
             return service != null && service.isTruncated() && !entries.isEmpty()
-                    ? AnswerWriter.markTruncated(reply, 1)
+                    ? ResponseWriter.markTruncated(reply, 1)
                     : reply;
         }
-        return AnswerWriter.renderTruncating(
+        return ResponseWriter.renderTruncating(
                 entries,
                 entry -> entry.source().service(),
                 entry -> health(entry).toString().length(),
@@ -197,8 +197,8 @@ final class CatalogQuery {
     }
 
     /**
-     * An agent gives the checks of its node to each instance, and they are listed once. Any service can claim to be on
-     * a node, so a check that not all its instances have is listed for those that do.
+     * An agent copies the checks of its node to each instance, and they are listed once. Any service can claim to be on
+     * a node, so a check that only some instances of the node have is listed for each of those instances.
      */
     private static Stream<JsonObject> allChecks(
             List<Entry> entries, Map<String, Node> nodes, IndexedCatalog.State state) {

@@ -42,9 +42,9 @@ import javax.net.ssl.SSLContext;
 /**
  * A check that this agent runs.
  *
- * @param json as it was registered; it may have secrets, so only the agent's own file gets it
- * @param ttl zero unless the program reports its own health
- * @param probe what any other check calls
+ * @param json as it was registered; it may contain secrets, so it is stored only in the agent's own file
+ * @param ttl zero unless the application reports its own health
+ * @param probe the target of a check without a TTL
  * @param deregisterAfter zero for never
  */
 record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Target> probe, Duration deregisterAfter) {
@@ -78,19 +78,19 @@ record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Ta
         return new CheckDefinition(state, "{}", Duration.ZERO, Optional.empty(), Duration.ZERO);
     }
 
-    /** Reads a check of a request. The id and the name count if it has none of its own. */
+    /** Reads a check of a request. The id and the name are the defaults for a check that has none. */
     static CheckDefinition parse(JsonFields fields, String id, String name, boolean isOfNode) {
         if (COMMANDS.stream().anyMatch(fields::has)) {
             throw new HttpStatusException(
                     501,
-                    "Scripts are disabled: a request can't make the agent run a command; put a check with a"
-                            + " command into a file of --services-dir");
+                    "Scripts are disabled: checks that run a command cannot be registered through the API; define"
+                            + " the check in a file in --services-dir");
         }
         if (OTHER_TYPES.stream().anyMatch(fields::has)) {
-            throw new HttpStatusException(501, "this kind of check isn't supported; use one of " + TYPES);
+            throw new HttpStatusException(501, "this check type is not supported; use one of " + TYPES);
         }
         List<String> types = TYPES.stream().filter(fields::has).toList();
-        require(types.size() == 1, "Invalid check: it needs exactly one of " + TYPES);
+        require(types.size() == 1, "Invalid check: specify exactly one of " + TYPES);
         String type = types.get(0);
         ConsulCheck state = new ConsulCheck(
                 fields.text("CheckID", fields.text("ID", id)),
@@ -114,10 +114,10 @@ record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Ta
                 deregisterAfter.isZero()
                         ? deregisterAfter
                         : Collections.max(List.of(deregisterAfter, MIN_DEREGISTER_AFTER)));
-        // These have no effect here.
+        // These fields are accepted but ignored.
         Stream.of("ServiceID", "Token", "OutputMaxSize", "FailuresBeforeWarning")
                 .forEach(fields::value);
-        // These have none on other types than their own.
+        // These fields are ignored for check types to which they do not apply.
         Stream.of("Method", "Header", "Body", "TLSSkipVerify", "DisableRedirects", "GRPCUseTLS")
                 .forEach(fields::value);
         fields.rejectOthers();
@@ -141,7 +141,7 @@ record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Ta
                 .withFall(fall)));
     }
 
-    /** A number counts in nanoseconds. */
+    /** A JSON number means nanoseconds. */
     private static Duration duration(JsonFields fields, String name, Duration ifZero) {
         String text = fields.text(name, "0");
         try {
@@ -186,7 +186,7 @@ record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Ta
             });
         } catch (IllegalArgumentException invalid) {
             throw new HttpStatusException(
-                    400, "Invalid check: its URL, method or headers can't be used: " + invalid.getMessage());
+                    400, "Invalid check: invalid URL, method or headers: " + invalid.getMessage());
         }
     }
 
@@ -224,7 +224,7 @@ record CheckDefinition(ConsulCheck state, String json, Duration ttl, Optional<Ta
                     .sslContext(tls)
                     .build();
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("this JDK has no TLS", impossible);
+            throw new IllegalStateException("this JDK does not support TLS", impossible);
         }
     }
 

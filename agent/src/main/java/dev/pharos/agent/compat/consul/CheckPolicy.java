@@ -26,7 +26,7 @@ public record CheckPolicy(List<HostAndPort> allowed) {
     public static CheckPolicy parse(List<String> entries) {
         for (String entry : entries) {
             if (!ENTRY.matcher(entry).matches()) {
-                throw new IllegalArgumentException("--allow-check-hosts takes HOST, HOST:PORT or *, but not \"" + entry
+                throw new IllegalArgumentException("--allow-check-hosts accepts HOST, HOST:PORT or *, not \"" + entry
                         + "\"; list each host without a scheme, a wildcard or a netmask");
             }
         }

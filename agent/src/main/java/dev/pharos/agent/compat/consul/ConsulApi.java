@@ -60,7 +60,7 @@ public final class ConsulApi implements HttpService.Handler {
 
     private static final long REVIEW_SECONDS = 5;
 
-    /** @param path one that ends with a slash takes an argument */
+    /** @param path takes an argument if it ends with a slash */
     private record Route(String path, List<String> methods, Function<ConsulRequest, CompletableFuture<Reply>> action) {
         boolean matches(String other) {
             return path.endsWith("/") ? other.startsWith(path) : other.equals(path);
@@ -81,16 +81,16 @@ public final class ConsulApi implements HttpService.Handler {
     /**
      * Creates the API. Call it on the server's event loop.
      *
-     * @param cluster the agent's own client, which is only asked for the members
+     * @param cluster the agent's own client, used only to list the members
      */
     public ConsulApi(CompatibilityServer server, Client cluster, LocalServices local) {
         this.server = server;
         this.cluster = cluster;
         this.local = local;
         this.parked = new ParkedQueries(server.loop());
-        server.metrics().add("consul_blocked_queries", "Blocking queries that wait for a change.", parked::size);
+        server.metrics().add("consul_blocked_queries", "Blocking queries that are waiting for a change.", parked::size);
         server.memory().budget().measure("registrations", AgentMemoryPlan.REGISTRATION_BYTES, local::heapBytes);
-        server.onRightsChange(() -> catalogs.values().forEach(IndexedCatalog::raiseAll));
+        server.onPermissionsChange(() -> catalogs.values().forEach(IndexedCatalog::raiseAll));
         repeat(server.loop(), this::reviewOwners, REVIEW_SECONDS, REVIEW_SECONDS, TimeUnit.SECONDS);
         GuardedView view = catalog(server.registry().site()).view();
         AgentEndpoints agent = new AgentEndpoints(local, server.registry().keys(), view);
@@ -129,7 +129,7 @@ public final class ConsulApi implements HttpService.Handler {
         routes.add(new Route("/v1/" + path, List.of(methods.split(" ")), action));
     }
 
-    /** Without a client, there is no reason to do it, so the queue is no longer than the number of connections. */
+    /** Skips requests whose client has disconnected, so the queue never exceeds the number of connections. */
     private CompletableFuture<Reply> onAgent(ConsulRequest call, Supplier<CompletableFuture<Reply>> task) {
         return completedFuture(call.request())
                 .thenComposeAsync(
@@ -139,39 +139,42 @@ public final class ConsulApi implements HttpService.Handler {
     }
 
     static HttpStatusException abandoned() {
-        return new HttpStatusException(499, "the client is gone");
+        return new HttpStatusException(499, "the client closed the connection");
     }
 
     static HttpStatusException unknownSite(String site) {
         return new HttpStatusException(
-                500, "No path to datacenter " + site + "; this agent needs --site, and its cluster a link from there");
+                500,
+                "No path to datacenter " + site
+                        + "; start this agent with --site, and have an agent --import that site");
     }
 
-    /** @param part the first one of the path after {@code /v1/} */
+    /** @param part the first segment of the path after {@code /v1/} */
     static HttpStatusException unsupported(String part) {
         String instead = switch (part) {
             case "session" ->
-                "Sessions and locks aren't supported; use a lock of the etcd API, such as etcdctl lock, or"
-                        + " of Pharos' recipes";
-            case "txn" -> "Transactions aren't supported; use cas, or a transaction of the etcd API";
+                "Sessions and locks are not supported; use a lock of the etcd API, such as etcdctl lock, or a lock"
+                        + " of the Pharos recipes";
+            case "txn" -> "Transactions are not supported; use ?cas, or a transaction of the etcd API";
             case "acl" ->
-                "Consul's ACLs aren't supported; create a user with pharos services grant, and send"
+                "Consul's ACLs are not supported; create a user with pharos services grant, and send"
                         + " NAME:PASSWORD as the token";
             case "connect", "config", "discovery-chain", "peering", "peerings" ->
-                "Connect and its service mesh aren't supported; call the instances directly, with TLS of their own";
+                "Connect and its service mesh are not supported; call the instances directly, and configure TLS in"
+                        + " the services";
             case "query" ->
-                "Prepared queries aren't supported; use a filter, or pharos services settings NAME failover=SITES";
+                "Prepared queries are not supported; use a filter, or pharos services settings NAME failover=SITES";
             case "agent" ->
-                "This command for the agent isn't supported; it reads --services-dir by itself, logs to its"
-                        + " output, and has metrics at --http-addr";
-            case "event" -> "Events aren't supported; write a key, and wait for it with a blocking query";
-            case "snapshot" -> "Consul's snapshots aren't supported; use pharos backup";
+                "This agent endpoint is not supported; the agent reloads --services-dir automatically, logs to its"
+                        + " console output, and serves metrics at --http-addr";
+            case "event" -> "Events are not supported; write a key, and watch it with a blocking query";
+            case "snapshot" -> "Consul's snapshots are not supported; use pharos backup";
             case "catalog" ->
-                "This part of the catalog isn't supported; register with /v1/agent/service/register, which"
-                        + " takes any address";
+                "This catalog endpoint is not supported; register services with /v1/agent/service/register, which"
+                        + " accepts any address";
             default ->
-                "This part of Consul's API isn't supported; for the cluster use pharos cluster and pharos"
-                        + " doctor, and for metrics the agent's --http-addr";
+                "This Consul endpoint is not supported; use pharos cluster and pharos doctor to manage the cluster,"
+                        + " and the agent's --http-addr for metrics";
         };
         return new HttpStatusException(501, instead + " (docs/use/consul.md)");
     }
@@ -213,13 +216,13 @@ public final class ConsulApi implements HttpService.Handler {
         if (!other.matches()) {
             return new HttpStatusException(
                     404,
-                    "this is Consul's API, which has paths such as /v1/health/service/NAME and /v1/kv/KEY;"
-                            + " Pharos' console is at a member's /ui/");
+                    "not found; this is the Consul API, with paths such as /v1/health/service/NAME and /v1/kv/KEY."
+                            + " The Pharos console is at /ui/ on each member");
         }
         return unsupported(path.contains("/connect/") ? "connect" : other.group(1));
     }
 
-    /** Consul's clients know no 401. */
+    /** Consul clients do not handle 401, so it becomes 403. */
     private static User asForbidden(Throwable failure) {
         throw CompletionCause.of(failure) instanceof HttpStatusException rejected && rejected.status() == 401
                 ? new HttpStatusException(403, String.valueOf(rejected.getMessage()))
@@ -259,20 +262,20 @@ public final class ConsulApi implements HttpService.Handler {
                     long index = state.indexOf(topic);
                     query.requireRead(state);
                     if (index <= wait.index()) {
-                        // The user's rights may change while it waits.
+                        // The user's permissions may change while it waits.
                         return parked.park(topic, wait, call.request())
                                 .thenCompose(woken -> user(call.request()))
                                 .thenCompose(user -> query(
                                         kind, new ConsulRequest(call.request(), user, call.argument()), wait.ended()));
                     }
-                    Map<String, String> headers = ConsulRequest.headers(index, view.absence());
-                    return server.answers()
-                            .get(call.question(site, 0), index, () -> query.answer(state))
+                    Map<String, String> headers = ConsulRequest.headers(index, view.outageDuration());
+                    return server.responses()
+                            .get(call.cacheQuery(site, 0), index, () -> query.answer(state))
                             .thenApply(reply -> reply.with(headers));
                 });
     }
 
-    /** Without a leader, Consul answers with an empty text. */
+    /** Without a leader, Consul responds with an empty string. */
     private CompletableFuture<Members> members() {
         if (members.isDone() && System.nanoTime() - membersAskedAt >= STATUS_LIFETIME_NANOS) {
             membersAskedAt = System.nanoTime();
@@ -292,7 +295,7 @@ public final class ConsulApi implements HttpService.Handler {
                                             .filter(member -> !member.getIsLearner())
                                             .map(ConsulApi::addressOf)
                                             .toList()))
-                    .exceptionally(away -> new Members("", known));
+                    .exceptionally(unavailable -> new Members("", known));
         }
         return members;
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a health check.
  *
  * @param type such as {@code ttl} or {@code http}
- * @param isOfNode whether it counts for all services of its node
+ * @param isOfNode whether it applies to all services of its node
  */
 record ConsulCheck(String id, String name, String notes, String type, Health health, String output, boolean isOfNode) {
     static final String MAINTENANCE = "maintenance";
@@ -106,17 +106,17 @@ record ConsulCheck(String id, String name, String notes, String type, Health hea
                 .build();
     }
 
-    /** The output may differ, because an instance gets a new one only with its next change. */
+    /** The output may differ, because an instance gets a new output only with its next change. */
     boolean isSameOfNode(ConsulCheck other) {
         return isOfNode && other.isOfNode && id.equals(other.id) && health == other.health;
     }
 
-    /** Returns a check of the node as one of a service. */
+    /** Converts a check of the node into a check of a service. */
     ConsulCheck forService(String serviceId) {
         return new ConsulCheck(OF_NODE + serviceId + ":" + id, name, notes, type, health, output, false);
     }
 
-    /** Returns this state as one that an operator has given to a service. */
+    /** Returns this state as an operator's override for a service. */
     ConsulCheck asOverride(String serviceId) {
         return new ConsulCheck("_override:" + serviceId, "Operator's override", "", "", health, output, false);
     }

@@ -37,10 +37,10 @@ record ConsulInstance(Node node, ConsulService service, List<ConsulCheck> checks
 
     private static final int MAX_WEIGHT = 10_000;
 
-    /** Those of the instance and of its node. Lists repeat the tags for each one. */
+    /** Includes the checks of the node. Limited because lists repeat the tags for each check. */
     private static final int MAX_CHECKS = 2 * LocalServices.MAX_CHECKS_OF_INSTANCE;
 
-    /** A machine. Instances that don't name theirs each get one that is called like their host. */
+    /** A machine. An instance that names no node gets a node that is named after its host. */
     record Node(String name, String address, String site) {
         static final Map<String, String> META = Map.of("consul-network-segment", "");
 
@@ -69,9 +69,9 @@ record ConsulInstance(Node node, ConsulService service, List<ConsulCheck> checks
     }
 
     /**
-     * Returns the instance for the registry. Its origin has all that was registered, so every agent can give it back.
+     * Returns the instance for the registry. Its origin holds the whole registration, so every agent can return it.
      *
-     * @param zone counts if the metadata names none
+     * @param zone used if the metadata names none
      */
     ServiceInstance toRegistry(String zone, Instant registeredAt) {
         InstanceStatus status = ConsulCheck.worstOf(checks);
@@ -140,7 +140,7 @@ record ConsulInstance(Node node, ConsulService service, List<ConsulCheck> checks
     /**
      * Describes any instance.
      *
-     * @param site counts if the instance isn't imported
+     * @param site used if the instance isn't imported
      * @param unit see {@link dev.pharos.agent.compat.GuardedView#weightUnit}
      */
     static ConsulInstance of(ServiceInstance instance, String site, int unit) {

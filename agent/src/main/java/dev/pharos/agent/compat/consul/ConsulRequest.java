@@ -6,11 +6,11 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import dev.pharos.agent.compat.AnswerCache;
-import dev.pharos.agent.compat.AnswerWriter;
 import dev.pharos.agent.compat.GuardedView;
 import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.JsonFields;
+import dev.pharos.agent.compat.ResponseCache;
+import dev.pharos.agent.compat.ResponseWriter;
 import dev.pharos.agent.compat.User;
 import dev.pharos.runtime.http.HttpService.Reply;
 import dev.pharos.runtime.http.HttpService.Request;
@@ -44,9 +44,9 @@ record ConsulRequest(Request request, User user, String argument) {
     /**
      * What a read waits for.
      *
-     * @param index the answer's index must be higher; 0 for an answer at once
-     * @param isStale whether an old answer is better than none
-     * @param isConsistent whether the answer must have all earlier writes
+     * @param index the response's index must be higher; 0 to respond immediately
+     * @param isStale whether a stale response is acceptable
+     * @param isConsistent whether the response must include all earlier writes
      */
     record Wait(long index, Duration time, boolean isStale, boolean isConsistent) {
         Wait ended() {
@@ -58,8 +58,8 @@ record ConsulRequest(Request request, User user, String argument) {
         if (!value.isEmpty() && !value.equals("default")) {
             throw new HttpStatusException(
                     501,
-                    "there are no namespaces, partitions and peers, but " + name
-                            + " names one; use users with grants, or sites");
+                    "namespaces, partitions and peers are not supported, but the request sets " + name
+                            + "; separate services with user permissions or with sites");
         }
     }
 
@@ -83,7 +83,7 @@ record ConsulRequest(Request request, User user, String argument) {
         try {
             return has(name) ? Long.parseUnsignedLong(text(name)) : 0;
         } catch (NumberFormatException malformed) {
-            throw new HttpStatusException(400, "Invalid " + name + ": it must be a whole number, and not negative");
+            throw new HttpStatusException(400, "Invalid " + name + ": it must be a non-negative integer");
         }
     }
 
@@ -94,7 +94,7 @@ record ConsulRequest(Request request, User user, String argument) {
         try {
             time = text("wait").isEmpty() ? DEFAULT_WAIT : GoDuration.parse(text("wait"));
         } catch (IllegalArgumentException malformed) {
-            throw new HttpStatusException(400, "Invalid wait time: it needs a unit, as in 55s");
+            throw new HttpStatusException(400, "Invalid wait time: specify a duration with a unit, such as 55s");
         }
         long nanos = (time.isNegative() || time.isZero() ? DEFAULT_WAIT : Collections.min(List.of(time, MAX_WAIT)))
                 .toNanos();
@@ -111,18 +111,18 @@ record ConsulRequest(Request request, User user, String argument) {
 
     /** @param sample has all fields of the items that are to be filtered */
     Predicate<JsonObject> filter(JsonObject sample) {
-        require(request.parameters("filter").size() < 2, "Invalid filter: give one, and join its parts with \"and\"");
+        require(request.parameters("filter").size() < 2, "Invalid filter: specify one, and combine with \"and\"");
         return text("filter").isBlank() ? item -> true : FilterParser.parse(text("filter"), sample);
     }
 
     /** Thread-safe. */
     Reply reply(JsonElement json) {
-        AnswerWriter text = new AnswerWriter();
+        ResponseWriter text = new ResponseWriter();
         gson().toJson(json, text);
         return text.toReply("application/json");
     }
 
-    /** Writes a list without having all of it as objects. Thread-safe. */
+    /** Streams a list, without holding all items in memory as objects. Thread-safe. */
     Reply reply(Stream<? extends JsonElement> items) {
         return reply("[", items.map(item -> gson().toJson(item)), "]");
     }
@@ -137,25 +137,25 @@ record ConsulRequest(Request request, User user, String argument) {
     }
 
     private static Reply reply(String start, Stream<String> items, String end) {
-        AnswerWriter text = new AnswerWriter();
+        ResponseWriter text = new ResponseWriter();
         text.writeAll(start, items, ",", end);
         return text.toReply("application/json");
     }
 
-    /** @param source stands for the data, if the path doesn't */
-    AnswerCache.Question question(Object source, long heldBytes) {
+    /** @param source identifies the data, if the path does not */
+    ResponseCache.Query cacheQuery(Object source, long heldBytes) {
         List<List<String>> parameters =
                 SELECTING.stream().map(request::parameters).toList();
-        return new AnswerCache.Question(
-                request, user, List.of(source, request.path(), parameters, user.rights()), heldBytes);
+        return new ResponseCache.Query(
+                request, user, List.of(source, request.path(), parameters, user.permissions()), heldBytes);
     }
 
-    /** @param absence for how long the cluster has been away */
-    static Map<String, String> headers(long index, Duration absence) {
+    /** @param outageDuration for how long the cluster has been unavailable */
+    static Map<String, String> headers(long index, Duration outageDuration) {
         return Map.of(
                 "X-Consul-Index", Long.toString(index),
-                "X-Consul-KnownLeader", Boolean.toString(absence.isZero()),
-                "X-Consul-Effective-Consistency", absence.isZero() ? "leader" : "stale",
-                "X-Consul-LastContact", Long.toString(absence.toMillis()));
+                "X-Consul-KnownLeader", Boolean.toString(outageDuration.isZero()),
+                "X-Consul-Effective-Consistency", outageDuration.isZero() ? "leader" : "stale",
+                "X-Consul-LastContact", Long.toString(outageDuration.toMillis()));
     }
 }

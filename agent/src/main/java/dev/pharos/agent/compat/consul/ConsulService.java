@@ -35,7 +35,7 @@ record ConsulService(
     private static final int MAX_NUMBER = 65_535;
 
     /**
-     * @param host empty for that of the node
+     * @param host empty for the address of the node
      * @param port 0 for none
      */
     record Address(String host, int port) {
@@ -73,14 +73,14 @@ record ConsulService(
     static ConsulService parse(JsonFields fields) {
         String name = fields.text("Name", fields.text("Service"));
         require(!name.isEmpty(), "Missing service name");
-        require(name.indexOf('/') < 0, "Invalid service name: it must not have a slash");
+        require(name.indexOf('/') < 0, "Invalid service name: it must not contain a slash");
         String id = fields.text("ID", name);
         require(
                 Stream.of(id, name)
                         .allMatch(text ->
                                 text.length() <= MAX_NAME_LENGTH && text.chars().noneMatch(Character::isISOControl)),
-                "Invalid service name or ID: each may have " + MAX_NAME_LENGTH + " printable characters");
-        require(fields.texts("Tags").size() <= MAX_TAGS, "Invalid Tags: a service may have " + MAX_TAGS);
+                "Invalid service name or ID: each is limited to " + MAX_NAME_LENGTH + " printable characters");
+        require(fields.texts("Tags").size() <= MAX_TAGS, "Invalid Tags: a service is limited to " + MAX_TAGS + " tags");
         Map<String, Address> tagged = new TreeMap<>();
         JsonFields addresses = fields.object("TaggedAddresses");
         addresses.json().keySet().forEach(tag -> tagged.put(tag, Address.parse(addresses.object(tag))));
@@ -97,12 +97,12 @@ record ConsulService(
 
     private static Map<String, String> parseMeta(JsonFields fields) {
         Map<String, String> meta = fields.asTexts();
-        require(meta.size() <= MAX_META_PAIRS, "Invalid Service Meta: it may have " + MAX_META_PAIRS + " pairs");
+        require(meta.size() <= MAX_META_PAIRS, "Invalid Service Meta: the limit is " + MAX_META_PAIRS + " pairs");
         meta.forEach((key, value) -> require(
                 META_KEY.matcher(key).matches() && value.length() <= MAX_META_LENGTH,
                 "Invalid Service Meta: the key '" + key
-                        + "' may have 128 letters, digits, - and _, must not begin with consul-, and its"
-                        + " value may have "
+                        + "' must consist of 1 to 128 letters, digits, - and _, and must not begin with consul-; its"
+                        + " value is limited to "
                         + MAX_META_LENGTH + " characters"));
         return meta;
     }
@@ -112,7 +112,7 @@ record ConsulService(
         return with(id + "/" + name, address, weights);
     }
 
-    /** Returns the form in answers, which {@link #parse} also reads. */
+    /** Returns the form in responses, which {@link #parse} also reads. */
     JsonObject toJson() {
         JsonObject json = object("ID", id)
                 .with("Service", name)

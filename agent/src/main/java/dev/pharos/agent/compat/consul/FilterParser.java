@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the parameter {@code filter}. All of Consul's expressions work but {@code matches}, whose patterns could keep
- * the agent busy for ever. A selector that leads through a list matches if it does so for one of its items.
+ * Parses the parameter {@code filter}. All of Consul's operators are supported except {@code matches}, whose patterns
+ * could keep the agent busy indefinitely. A selector that leads through a list matches if it does so for one of its
+ * items.
  */
 final class FilterParser {
     private static final Pattern TOKEN =
@@ -40,12 +41,12 @@ final class FilterParser {
         FilterParser parser = new FilterParser(sample);
         Matcher token = TOKEN.matcher(text);
         for (int at = 0; at < text.length(); at = token.end()) {
-            require(token.region(at, text.length()).lookingAt(), "it can't be read from character " + (at + 1));
+            require(token.region(at, text.length()).lookingAt(), "syntax error at character " + (at + 1));
             parser.tokens.add(token.group(1));
         }
-        require(parser.tokens.size() <= MAX_TOKENS, "it has more than " + MAX_TOKENS + " parts");
+        require(parser.tokens.size() <= MAX_TOKENS, "the expression has more than " + MAX_TOKENS + " tokens");
         Predicate<JsonObject> filter = parser.disjunction();
-        require(parser.tokens.isEmpty(), "there is no \"and\" or \"or\" before " + parser.tokens.peek());
+        require(parser.tokens.isEmpty(), "expected \"and\" or \"or\" before " + parser.tokens.peek());
         return filter;
     }
 
@@ -73,7 +74,7 @@ final class FilterParser {
         }
         if (take("(")) {
             Predicate<JsonObject> inner = disjunction();
-            require(take(")"), "a parenthesis isn't closed");
+            require(take(")"), "missing closing parenthesis");
             return inner;
         }
         return match();
@@ -94,16 +95,16 @@ final class FilterParser {
         if (take("in")) {
             return compare(operand(), containing(value(left)), isNegated, true);
         }
-        require(take("contains"), "the operators here are ==, !=, in, contains and is empty, not " + tokens.peek());
+        require(take("contains"), "expected ==, !=, in, contains and is empty, not " + tokens.peek());
         return compare(left, containing(value(operand())), isNegated, true);
     }
 
-    /** Returns a word or a text, and the keys in brackets after it, as they are written. */
+    /** Returns a word or a string, and the keys in brackets after it, as they are written. */
     private List<String> operand() {
         List<String> parts = new ArrayList<>(List.of(word()));
         while (take("[")) {
             parts.add(word());
-            require(take("]"), "a bracket isn't closed");
+            require(take("]"), "missing closing bracket");
         }
         return parts;
     }
@@ -114,7 +115,7 @@ final class FilterParser {
     }
 
     private static String value(List<String> operand) {
-        require(operand.size() == 1, "a value has no brackets");
+        require(operand.size() == 1, "a value cannot be followed by brackets");
         return unquote(operand.get(0));
     }
 
@@ -122,7 +123,7 @@ final class FilterParser {
         try {
             return word.startsWith("\"") ? JsonParser.parseString(word).getAsString() : word.replace("`", "");
         } catch (JsonParseException malformed) {
-            throw new HttpStatusException(400, "Invalid filter: " + word + " has an unknown escape");
+            throw new HttpStatusException(400, "Invalid filter: " + word + " contains an invalid escape sequence");
         }
     }
 
@@ -142,7 +143,7 @@ final class FilterParser {
         boolean fits = kind.isJsonPrimitive()
                 ? !takesCollections || kind.getAsJsonPrimitive().isString()
                 : takesCollections;
-        require(fits, "the operator doesn't fit the selector " + String.join(".", path));
+        require(fits, "the operator cannot be applied to the selector " + String.join(".", path));
         return item -> matches(item, path, value -> comparison.test(value) != isNegated);
     }
 

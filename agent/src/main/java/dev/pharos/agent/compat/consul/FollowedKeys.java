@@ -37,14 +37,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads keys for the users who ask, and gives each result its index: the revision of the last put or deletion in it.
+ * Reads keys on behalf of users, and gives each result its index: the revision of the last put or deletion in it.
  * The store doesn't remember deletions, so they are found by comparing each read with the previous one. All queries of
  * a user for the same keys share their reads and one watch. Belongs to the event loop.
  */
 final class FollowedKeys {
     /**
-     * The flags of a key are in the key with this suffix, which the same grant of a prefix covers. They count only if
-     * both were written together, so a put of any client resets them, as in Consul.
+     * The flags of a key are in the key with this suffix, which the same grant of a prefix covers. The flags apply only
+     * if both were written together, so a put of any client resets them, as in Consul.
      */
     static final Bytes FLAGS = Bytes.fromUtf8("\0flags");
 
@@ -59,14 +59,14 @@ final class FollowedKeys {
     /** Longer than a query waits. */
     private static final Duration MAX_UNUSED = Duration.ofMinutes(15);
 
-    /** @param client stands for the user */
+    /** @param client identifies the user */
     record Selection(Client client, KeyRange keys, boolean hasValues) {}
 
     /**
      * The result of a read.
      *
-     * @param pairs all in the range
-     * @param flags has those of the flags' keys that the user may read
+     * @param pairs all pairs in the range
+     * @param flags the flag keys that the user may read
      */
     record Listing(long revision, long index, List<KeyValue> pairs, Map<Bytes, KeyValue> flags) {
         Listing withIndex(long other) {
@@ -102,12 +102,12 @@ final class FollowedKeys {
     private final GuardedView view;
     private final Cache<Selection, Follower> followers;
 
-    /** Each client's turn comes in order, so one user's reads don't hold up those of the others. */
+    /** Clients are served round-robin, so one user's reads do not delay other users. */
     private final FairQueue<Client, Follower> waiting = new FairQueue<>();
 
     private int runningReads;
 
-    /** @param view tells whether the cluster is away */
+    /** @param view tells whether the cluster is unavailable */
     FollowedKeys(CompatibilityServer server, ParkedQueries parked, GuardedView view) {
         this.loop = server.loop();
         this.parked = parked;
@@ -129,7 +129,7 @@ final class FollowedKeys {
         Get get = hasValues ? Get.range(keys) : Get.range(keys).keysOnly();
         AsyncKv kv = user.client().kv().async();
         Bytes side = keys.key().concat(FLAGS);
-        if (keys.isSingle() && user.rights().mayRead(KeyRange.single(side))) {
+        if (keys.isSingle() && user.permissions().mayRead(KeyRange.single(side))) {
             return kv.commit(Txn.of(get, Get.key(side)))
                     .thenApply(both -> listingOf(
                             both.revision(),
@@ -175,10 +175,10 @@ final class FollowedKeys {
         private @Nullable User user;
         private @Nullable Listing listing;
 
-        /** Whether a client has got the index. Until then, a lower one may be found to be true. */
+        /** Whether a client has received the index. Until then, the index may still be lowered. */
         private boolean isIndexShown;
 
-        /** The read that hasn't been sent yet. One that has may miss a write which a new caller has seen. */
+        /** The read that has not been sent yet. A read in flight may miss a write that a new caller has seen. */
         private @Nullable CompletableFuture<Listing> nextRead;
 
         private boolean isReading;
@@ -195,7 +195,7 @@ final class FollowedKeys {
         CompletableFuture<Listing> query(ConsulRequest call, ConsulRequest.Wait wait) {
             boolean isKnown = listing != null
                     && listing.index() == wait.index()
-                    && call.user().rights().mayRead(selection.keys());
+                    && call.user().permissions().mayRead(selection.keys());
             CompletableFuture<Listing> first = isKnown
                     ? completedFuture(listing)
                     : readOrKeep(call, wait.isStale()).thenCompose(read -> compareWith(wait.index(), read));
@@ -219,8 +219,8 @@ final class FollowedKeys {
 
         private CompletableFuture<Listing> readOrKeep(ConsulRequest call, boolean acceptsOld) {
             boolean mayKeep =
-                    acceptsOld && listing != null && call.user().rights().mayRead(selection.keys());
-            if (mayKeep && !view.absence().isZero()) {
+                    acceptsOld && listing != null && call.user().permissions().mayRead(selection.keys());
+            if (mayKeep && !view.outageDuration().isZero()) {
                 return completedFuture(latest());
             }
             return read().exceptionallyCompose(failure -> mayKeep && CompatibilityServer.isOutage(failure)
@@ -325,7 +325,7 @@ final class FollowedKeys {
             return survivors < old.pairs().size() ? found.revision() : Math.max(old.index(), found.lastPut());
         }
 
-        /** An index falls only if the store was restored, which is a change for everybody. */
+        /** An index falls only if the store was restored, which wakes all queries. */
         private void accept(Listing next) {
             Listing old = listing;
             listing = next;
@@ -366,7 +366,7 @@ final class FollowedKeys {
             refresh();
         }
 
-        /** A watch ends at the first change that nobody waits for. After a refusal, each query asks for itself. */
+        /** The watch stops at the first change that no query waits for. After a rejection, each query reads again. */
         private void refresh() {
             if (!parked.isWaitedFor(this)) {
                 stopWatch();
@@ -408,7 +408,7 @@ final class FollowedKeys {
             }
         }
 
-        /** An early answer without a change is allowed. */
+        /** A blocking query may return early without a change. */
         private void forget() {
             isForgotten = true;
             stopWatch();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The services of one site, with the indexes of blocking queries. Belongs to the event loop.
  *
- * <p>An index is the revision of a change with five more digits, so a client can take it to any other agent. The digits
+ * <p>An index is the revision of a change with five more digits, so it is also valid at any other agent. The digits
  * count changes that have no revision, such as the end of a hold after a mass loss, or a shift between sites. A start
  * may bring such changes, too, so the first index ends with the second of the day.
  */
@@ -39,7 +39,7 @@ final class IndexedCatalog {
         }
     }
 
-    /** @param unit that of the weights in {@code shown} */
+    /** @param unit the divisor of the weights in {@code shown} */
     record Entry(ServiceInstance source, int unit, ConsulInstance shown, long createIndex, long modifyIndex) {}
 
     /**
@@ -53,9 +53,9 @@ final class IndexedCatalog {
     /**
      * An immutable state.
      *
-     * @param firstIndex what the agent found at its start has this one
-     * @param removalIndex that of all unknown services, so it never falls when one goes
-     * @param minIndex that of the last change of what users may see
+     * @param firstIndex the index of everything that the agent found at startup
+     * @param removalIndex the index of all unknown services, so that an index never decreases when a service is removed
+     * @param minIndex the index of the last permission change
      */
     record State(
             String site,
@@ -95,7 +95,7 @@ final class IndexedCatalog {
         return state;
     }
 
-    /** Any list may have changed for a user whose rights have. */
+    /** Raises all indexes, because a permission change can affect any list. */
     void raiseAll() {
         if (state.firstIndex() > 0) {
             long index = state.indexes().health() + 1;
@@ -140,7 +140,7 @@ final class IndexedCatalog {
                 .forEach(topic -> parked.wake(topic, state.indexOf(topic)));
     }
 
-    /** A service that is gone has no revision, so the latest one of the registry stands for it. */
+    /** A service that is gone has no revision, so the latest revision of the registry is used. */
     private long nextIndex(Collection<List<ServiceSnapshot>> changed) {
         if (state.firstIndex() == 0) {
             return view.keys().revision() * STEPS_OF_A_REVISION

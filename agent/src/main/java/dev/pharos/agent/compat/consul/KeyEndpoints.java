@@ -52,7 +52,7 @@ final class KeyEndpoints {
         require(isPrefix || !call.argument().isEmpty(), "Missing key name");
         require(
                 call.argument().indexOf('\0') < 0 && !call.argument().contains("\uFFFD"),
-                "Invalid key name: it must be UTF-8 without zeros");
+                "Invalid key name: it must be UTF-8 without NUL characters");
         Bytes prefix = Bytes.fromUtf8(site.equals(server.registry().site()) ? "" : copyPrefix(call, site));
         Bytes key = prefix.concat(Bytes.fromUtf8(call.argument()));
         KeyRange keys = isPrefix ? KeyRange.prefix(key) : KeyRange.single(key);
@@ -72,10 +72,10 @@ final class KeyEndpoints {
         }
         require(
                 call.request().method().equals("GET"),
-                "this site has only a copy; change the key in its home, the site " + site);
+                "imported keys are read-only; change the key in its home site,  " + site);
         if (links.stream().noneMatch(link -> link.isUsable() && call.argument().startsWith(link.prefix()))) {
             throw new HttpStatusException(
-                    503, "no link brings these keys from the site " + site + "; see pharos sites list");
+                    503, "no working link imports these keys from the site " + site + "; see pharos sites list");
         }
         return new SiteKeys(site).copyPrefix();
     }
@@ -85,12 +85,12 @@ final class KeyEndpoints {
         ConsulRequest.Wait wait = call.parseWait();
         FollowedKeys.Follower follower = followed.follow(call.user(), keys, !call.has("keys"));
         return follower.query(call, wait)
-                .thenCompose(listing -> server.answers()
+                .thenCompose(listing -> server.responses()
                         .get(
-                                call.question(follower.identity, listing.bytes()),
+                                call.cacheQuery(follower.identity, listing.bytes()),
                                 listing.index(),
                                 () -> render(call, listing, hidden))
-                        .thenApply(reply -> reply.with(ConsulRequest.headers(listing.index(), view.absence()))));
+                        .thenApply(reply -> reply.with(ConsulRequest.headers(listing.index(), view.outageDuration()))));
     }
 
     private static Reply render(ConsulRequest call, Listing listing, int hidden) {
@@ -133,7 +133,7 @@ final class KeyEndpoints {
         return at < 0 ? key : key.substring(0, at + separator.length());
     }
 
-    /** A put that changes nothing isn't written, so that it wakes nobody. */
+    /** A put that changes nothing isn't written, so that it wakes no blocking query. */
     private static CompletableFuture<Boolean> put(ConsulRequest call, KeyRange keys) {
         long flags = call.unsigned("flags");
         long expected = call.unsigned("cas");
@@ -145,7 +145,7 @@ final class KeyEndpoints {
                 ? txn
                 : txn.then(Put.of(key.concat(FollowedKeys.FLAGS), Bytes.fromUtf8(Long.toUnsignedString(flags))));
         call.user().requireWrite(keys);
-        CompletableFuture<Boolean> isThere = !call.user().rights().mayRead(keys)
+        CompletableFuture<Boolean> isThere = !call.user().permissions().mayRead(keys)
                 ? CompletableFuture.completedFuture(false)
                 : FollowedKeys.fetch(call.user(), keys, true)
                         .thenApply(listing -> listing.pairs().stream()
@@ -165,10 +165,11 @@ final class KeyEndpoints {
                 keys.isSingle()
                         || !keys.covers(KeyRange.prefix(
                                 Bytes.fromUtf8(server.registry().keys().rootPrefix()))),
-                "that would also delete all services, which are keys here; name a longer prefix, or use etcdctl del");
+                "this request would also delete all services, which are stored as keys; specify a longer prefix, or"
+                        + " use etcdctl del");
         Bytes side = keys.key().concat(FollowedKeys.FLAGS);
         Txn delete = Txn.of(Delete.range(keys));
-        if (keys.isSingle() && call.user().rights().mayWrite(KeyRange.single(side))) {
+        if (keys.isSingle() && call.user().permissions().mayWrite(KeyRange.single(side))) {
             delete = delete.then(Delete.key(side));
         }
         AsyncKv kv = call.user().client().kv().async();

@@ -78,10 +78,10 @@ public final class LocalServices implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LocalServices.class.getName());
     static final int MAX_CHECKS_OF_INSTANCE = 16;
 
-    /** They take longer than the rights of a user are cached, so the rights have been read at least twice. */
+    /** The reviews take longer than a user's permissions are cached, so the permissions are read at least twice. */
     private static final int REVIEWS_UNTIL_DROP = 4;
 
-    /** The instances of one service may use half of these, so its user can't take all. Each probe needs a thread. */
+    /** The instances of one service may use only half of these limits. Each probe needs a thread. */
     private static final int MAX_INSTANCES = 10_000;
 
     private static final int MAX_PROBES = 1000;
@@ -92,18 +92,18 @@ public final class LocalServices implements AutoCloseable {
     private static final int MAX_NODE_STORED_LENGTH = 3 << 10;
 
     /**
-     * Where the agent is.
+     * The agent's node, site and state directory.
      *
-     * @param zone of the services that name none
-     * @param folder for the files
+     * @param zone the default zone of services
+     * @param directory holds the saved registrations
      */
-    public record Place(String node, String address, String site, String zone, Path folder) {}
+    public record Location(String node, String address, String site, String zone, Path directory) {}
 
     /**
      * The agent's connections to the cluster.
      *
      * @param own writes the registrations that were made while the cluster had no users
-     * @param forCallers carries the calls of the owners of all others
+     * @param forCallers writes all other registrations, with the credentials of their owners
      */
     public record Clients(DiscoveryClient own, Client forCallers, DiscoveryKeys keys) {}
 
@@ -151,7 +151,7 @@ public final class LocalServices implements AutoCloseable {
             return Bytes.fromUtf8(toJson(bare).toString());
         }
 
-        /** A program reports the output of its TTL checks later, so they are charged for the longest one. */
+        /** The output of a TTL check is reported later, so each such check is charged for the maximum length. */
         private long heapBytes() {
             long reporting = checks.values().stream()
                     .filter(check -> !check.ttl().isZero())
@@ -193,7 +193,7 @@ public final class LocalServices implements AutoCloseable {
     }
 
     private final Node node;
-    private final Place place;
+    private final Location location;
     private final CheckPolicy policy;
     private final DiscoveryKeys keys;
     private final PublishedInstances published;
@@ -205,7 +205,7 @@ public final class LocalServices implements AutoCloseable {
     /** By the ID of the check, and then by its service. */
     private final Table<String, ServiceKey, Runner> runners = HashBasedTable.create();
 
-    /** Counts the reviews in a row at which the owner of a registration lacked the permission. */
+    /** Counts the consecutive reviews at which the owner of a registration lacked the permission. */
     private final Multiset<ServiceKey> failedReviews = HashMultiset.create();
 
     private final Map<String, Long> bytesByName = new ConcurrentHashMap<>();
@@ -216,16 +216,16 @@ public final class LocalServices implements AutoCloseable {
      * @param background deregisters instances, which blocks
      */
     public LocalServices(
-            Place place, CheckPolicy policy, Clients clients, FailingInstances failing, Executor background)
+            Location location, CheckPolicy policy, Clients clients, FailingInstances failing, Executor background)
             throws IOException {
-        this.node = new Node(place.node(), place.address(), place.site());
-        this.place = place;
+        this.node = new Node(location.node(), location.address(), location.site());
+        this.location = location;
         this.policy = policy;
         this.keys = clients.keys();
         this.published = new PublishedInstances(clients, failing, background, thread);
         thread.setRemoveOnCancelPolicy(true);
         List<Entry> saved;
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(place.folder(), "[!.]*.json")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(location.directory(), "[!.]*.json")) {
             saved = Lists.newArrayList(files).stream()
                     .flatMap(file -> read(file).stream())
                     .toList();
@@ -249,7 +249,7 @@ public final class LocalServices implements AutoCloseable {
             Files.move(file, fileOf(entry.key()), StandardCopyOption.ATOMIC_MOVE);
             return Optional.of(entry);
         } catch (IOException | RuntimeException unreadable) {
-            LOG.log(Level.WARNING, "{0} is ignored; register its service again, or delete it: {1}", file, unreadable);
+            LOG.log(Level.WARNING, "cannot load {0}; register its service again, or delete it: {1}", file, unreadable);
             return Optional.empty();
         }
     }
@@ -301,7 +301,7 @@ public final class LocalServices implements AutoCloseable {
      * Registers a service, and makes the caller its owner. Like the other changes, it is on disk on return. {@link
      * PublishedInstances} describes the future.
      *
-     * @param keepsOthers whether the checks of an earlier registration stay
+     * @param keepsOthers whether to keep the checks of an earlier registration
      */
     CompletableFuture<?> register(
             User caller, ConsulService service, List<CheckDefinition> checks, boolean keepsOthers) {
@@ -353,7 +353,7 @@ public final class LocalServices implements AutoCloseable {
     }
 
     private static HttpStatusException unsaved(IOException failure) {
-        return new HttpStatusException(500, "can't save the change in the agent's --data-dir: " + failure);
+        return new HttpStatusException(500, "cannot save the change in the agent's --data-dir: " + failure);
     }
 
     private Optional<String> rejectionReason(Entry entry, CheckDefinition.Target target) {
@@ -375,16 +375,18 @@ public final class LocalServices implements AutoCloseable {
                     withCheck(check).stream()
                             .noneMatch(other -> other.owner().equals(next.owner())
                                     && !other.key().id().equals(next.key().id())),
-                    "Invalid check: another service has the ID " + check);
+                    "Invalid check: another service already has a check with the ID " + check);
         }
         require(
                 next.checks().size() <= MAX_CHECKS_OF_INSTANCE,
-                "Invalid check: a service may have " + MAX_CHECKS_OF_INSTANCE);
+                "Invalid check: a service is limited to " + MAX_CHECKS_OF_INSTANCE + " checks");
         int maxLength = next.service == null ? MAX_NODE_STORED_LENGTH : MAX_STORED_LENGTH;
         int length = next.bare().length();
         if (length > maxLength) {
             throw new HttpStatusException(
-                    413, "the registration has " + length + " bytes with its checks, and the limit is " + maxLength);
+                    413,
+                    "the registration has " + length + " bytes including its checks, which exceeds the limit of "
+                            + maxLength);
         }
         if (next.service != null && !published.has(next.service)) {
             requireShare("instances", published.count(next.key().name()) + 1, published.count() + 1, MAX_INSTANCES);
@@ -393,7 +395,7 @@ public final class LocalServices implements AutoCloseable {
         long probes = next.probes() - before.map(Entry::probes).orElse(0L);
         if (probes > 0) {
             requireShare(
-                    "checks that it runs itself",
+                    "HTTP, TCP and gRPC checks",
                     probes
                             + probes(entry ->
                                     entry.key().name().equals(next.key().name())),
@@ -414,9 +416,9 @@ public final class LocalServices implements AutoCloseable {
         if (ofService > limit / 2 || ofAll > limit) {
             throw new HttpStatusException(
                     429,
-                    (ofAll > limit ? "this agent is full: it" : "this service has used its share: the agent")
-                            + " accepts " + limit + " " + what
-                            + ", half of them for one service; deregister some, or use another agent");
+                    (ofAll > limit ? "this agent is full" : "this service has used up its share")
+                            + ": an agent accepts " + limit + " " + what
+                            + ", at most half of them for one service; deregister instances, or use another agent");
         }
     }
 
@@ -427,7 +429,7 @@ public final class LocalServices implements AutoCloseable {
         }
     }
 
-    /** Returns what all registrations take. Thread-safe. */
+    /** Returns the heap usage of all registrations. Thread-safe. */
     long heapBytes() {
         return bytesByName.values().stream().mapToLong(bytes -> bytes).sum();
     }
@@ -453,11 +455,11 @@ public final class LocalServices implements AutoCloseable {
     }
 
     private Path fileOf(ServiceKey key) {
-        return place.folder()
+        return location.directory()
                 .resolve(Hashing.sha256().hashString(key.name() + "/" + key.id(), StandardCharsets.UTF_8) + ".json");
     }
 
-    /** A check that is defined as before goes on, so that a program can't stop its timers by registering often. */
+    /** An unchanged check keeps running, so that an application cannot stop its timers by registering repeatedly. */
     private CompletableFuture<?> apply(Entry next) {
         ServiceKey key = next.key();
         Entry before = entries.put(key, next);
@@ -506,14 +508,17 @@ public final class LocalServices implements AutoCloseable {
             runner.removal.cancel(false);
         } else if (runner.removal.isDone() && !check.deregisterAfter().isZero() && !service.equals(NODE)) {
             runner.removal = thread.schedule(
-                    () -> drop(service, "its check " + check.state().id() + " was critical for too long"),
+                    () -> drop(
+                            service,
+                            "its check " + check.state().id()
+                                    + " was critical for longer than DeregisterCriticalServiceAfter"),
                     check.deregisterAfter().toMillis(),
                     TimeUnit.MILLISECONDS);
         }
     }
 
     private void drop(ServiceKey service, String reason) {
-        LOG.log(Level.WARNING, "deregistering {0} of {1}: {2}", service.id(), service.name(), reason);
+        LOG.log(Level.WARNING, "deregistering instance {0} of service {1}: {2}", service.id(), service.name(), reason);
         detach(deregister(service));
     }
 
@@ -528,7 +533,7 @@ public final class LocalServices implements AutoCloseable {
         return Objects.requireNonNull(get(runner.check.service()).checks().get(runner.check.id()));
     }
 
-    /** Takes a result of a check that exists. Only a change of its health is written. */
+    /** Records the result of an existing check. Only a change of its health is written. */
     CompletableFuture<?> report(ServiceKey service, String checkId, Health health, String output) {
         Runner runner = Objects.requireNonNull(runners.get(checkId, service));
         CompletableFuture<?> written = setState(runner, health, output);
@@ -550,7 +555,7 @@ public final class LocalServices implements AutoCloseable {
         try {
             save(next);
         } catch (IOException failure) {
-            LOG.log(Level.WARNING, "can''t save the state of the check {0}: {1}", key.id(), failure);
+            LOG.log(Level.WARNING, "cannot save the state of the check {0}: {1}", key.id(), failure);
         }
         return written;
     }
@@ -566,7 +571,7 @@ public final class LocalServices implements AutoCloseable {
         List<ConsulCheck> checks = Stream.concat(get(NODE).states().stream(), entry.states().stream())
                 .map(check -> check.with(check.health(), new ProbeResult(check.health(), check.output()).reason()))
                 .toList();
-        return published.put(new ConsulInstance(node, entry.service, checks), place.zone(), entry.token());
+        return published.put(new ConsulInstance(node, entry.service, checks), location.zone(), entry.token());
     }
 
     CompletableFuture<?> deregister(ServiceKey key) {
@@ -576,7 +581,7 @@ public final class LocalServices implements AutoCloseable {
         }
         try {
             Files.deleteIfExists(fileOf(key));
-            DurableFiles.syncDirectory(place.folder());
+            DurableFiles.syncDirectory(location.directory());
         } catch (IOException failure) {
             throw unsaved(failure);
         }
@@ -609,11 +614,12 @@ public final class LocalServices implements AutoCloseable {
                 .filter(each -> each.token().equals(token))
                 .toList()) {
             ServiceKey key = entry.key();
-            if (user.filter(owner -> owner.rights().mayWrite(keysOf(key))).isPresent()) {
+            if (user.filter(owner -> owner.permissions().mayWrite(keysOf(key))).isPresent()) {
                 failedReviews.setCount(key, 0);
             } else if (failedReviews.add(key, 1) + 1 >= REVIEWS_UNTIL_DROP) {
                 hasDropped = true;
-                String problem = user.isEmpty() ? "was deleted or has a new password" : "may no longer write it";
+                String problem =
+                        user.isEmpty() ? "was deleted or has a new password" : "no longer has write permission";
                 drop(key, "its owner " + entry.owner() + " " + problem);
             }
         }

@@ -26,7 +26,7 @@ final class ParkedQueries {
         this.loop = loop;
     }
 
-    /** Completes when the topic's index is higher than the client's, or the time is over. Fails if the client goes. */
+    /** Completes when the topic's index exceeds the client's, or the wait expires. Fails if the client disconnects. */
     CompletableFuture<Void> park(Object topic, ConsulRequest.Wait wait, Request request) {
         CompletableFuture<Void> woken = new CompletableFuture<>();
         Query query = new Query(wait.index(), woken);

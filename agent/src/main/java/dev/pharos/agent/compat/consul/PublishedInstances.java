@@ -38,7 +38,8 @@ import java.util.concurrent.TimeUnit;
  * Keeps the instances of the local services in the registry, each with the permissions and quotas of its owner. Belongs
  * to their thread.
  *
- * <p>The future of a change completes when the registry has it, or is away. It fails if the registry refuses.
+ * <p>The future of a change completes when the registry has stored the change or is unavailable. It fails if the
+ * registry rejects the change.
  */
 final class PublishedInstances {
     /** The future of a change that needs no write. */
@@ -179,13 +180,15 @@ final class PublishedInstances {
                 .handle((revision, late) -> {
                     if (late != null && registration.state() == RegistrationState.REJECTED) {
                         throw new HttpStatusException(
-                                500, "the agent has saved it and keeps trying, but " + registration.problem());
+                                500,
+                                "the agent has saved the registration and keeps retrying, but "
+                                        + registration.problem());
                     }
                     return revision;
                 });
     }
 
-    /** Without the notice that it drains, consumers would take many deregistrations for a mass loss. */
+    /** Drains the instance first, or consumers would mistake many deregistrations for a mass loss. */
     CompletableFuture<?> remove(ConsulService service) {
         ServiceKey key = ServiceKey.of(service);
         Published published = Objects.requireNonNull(registrations.get(key));

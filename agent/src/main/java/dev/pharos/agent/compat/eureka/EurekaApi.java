@@ -5,12 +5,12 @@ import static dev.pharos.agent.compat.HttpStatusException.require;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.gson.JsonPrimitive;
-import dev.pharos.agent.compat.AnswerCache;
-import dev.pharos.agent.compat.AnswerWriter;
 import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.GuardedView;
 import dev.pharos.agent.compat.HttpStatusException;
 import dev.pharos.agent.compat.JsonFields;
+import dev.pharos.agent.compat.ResponseCache;
+import dev.pharos.agent.compat.ResponseWriter;
 import dev.pharos.agent.compat.User;
 import dev.pharos.agent.compat.eureka.EurekaApplications.Entry;
 import dev.pharos.agent.compat.eureka.EurekaApplications.State;
@@ -48,8 +48,8 @@ public final class EurekaApi implements HttpService.Handler {
     private final EurekaApplications applications;
 
     /**
-     * The clients whose last fetch the delta still reaches back to. Counts alone would miss a replaced instance. Many
-     * clients can share an address, so a client is known by its connection, unless a load balancer names it.
+     * The clients whose last fetch is still covered by the delta. Counts alone would miss a replaced instance. Many
+     * clients can share an address, so a client is identified by its connection, unless a load balancer names it.
      */
     private final Cache<Object, Boolean> recentClients = Caffeine.newBuilder()
             .maximumSize(MAX_CLIENTS)
@@ -83,12 +83,13 @@ public final class EurekaApi implements HttpService.Handler {
     private static HttpStatusException unknownPath() {
         return new HttpStatusException(
                 404,
-                "this is Eureka's API, which has paths such as /eureka/apps; Pharos' console is at a member's /ui/");
+                "not found; this is the Eureka API, with paths such as /eureka/apps. The Pharos console is at /ui/"
+                        + " on each member");
     }
 
     private CompletableFuture<Reply> read(Request request, User user, List<String> path, State state) {
         EurekaFormat format = request.header("Accept").contains("json") ? EurekaFormat.JSON : EurekaFormat.XML;
-        Predicate<Entry> isReadable = entry -> user.rights().mayRead(keys.servicePrefix(entry.source.service()));
+        Predicate<Entry> isReadable = entry -> user.permissions().mayRead(keys.servicePrefix(entry.source.service()));
         Supplier<Stream<Entry>> all = () -> state.instances().filter(isReadable);
         String name = path.size() > 1 ? path.get(1) : "";
         String forwardedFor = request.header("X-Forwarded-For");
@@ -97,11 +98,11 @@ public final class EurekaApi implements HttpService.Handler {
                         ? request.connection()
                         : forwardedFor,
                 request.client(),
-                user.rights());
+                user.permissions());
         boolean isDelta = path.equals(List.of("apps", "delta"));
         boolean isRecent = isDelta && recentClients.getIfPresent(client) != null && state.hasAllChanges();
-        AnswerCache.Question question =
-                new AnswerCache.Question(request, user, List.of(path, format, user.rights(), isRecent), 0);
+        ResponseCache.Query query =
+                new ResponseCache.Query(request, user, List.of(path, format, user.permissions(), isRecent), 0);
         Supplier<Reply> render;
         switch (isDelta ? "delta" : path.get(0) + "/" + (path.size() - 1)) {
             case "apps/0" -> render = () -> format.applications(all.get(), all.get(), 1);
@@ -128,11 +129,11 @@ public final class EurekaApi implements HttpService.Handler {
                 render = () -> path.size() == 2
                         ? format.application(readable.toList())
                         : instance(readable, path.get(2), format);
-                return server.answers().get(question, application.version(), render);
+                return server.responses().get(query, application.version(), render);
             }
             default -> throw unknownPath();
         }
-        return server.answers().get(question, state.version(), render).thenApply(reply -> {
+        return server.responses().get(query, state.version(), render).thenApply(reply -> {
             if (isDelta || path.size() == 1) {
                 recentClients.put(client, true);
             }
@@ -151,8 +152,8 @@ public final class EurekaApi implements HttpService.Handler {
         if (path.get(0).equals("peerreplication") || path.get(0).equals("asg")) {
             throw new HttpStatusException(
                     501,
-                    "an agent is no peer of Eureka servers, and knows no scaling groups; docs/use/eureka.md"
-                            + " says how to move");
+                    "peer replication and auto scaling groups are not supported; see docs/use/eureka.md for how to"
+                            + " migrate");
         }
         if (!path.get(0).equals("apps") || path.size() < 2 || path.size() > 4) {
             throw unknownPath();
@@ -183,16 +184,16 @@ public final class EurekaApi implements HttpService.Handler {
         };
     }
 
-    /** The view enforces this, because a user can also write its keys directly. Here, the caller learns of it. */
+    /** The view enforces this, because a user can also write its keys directly. This check informs the caller. */
     private void requireOwnAddresses(User user, EurekaInstance instance) {
         String service = GuardedView.fold(instance.app());
         if (!user.isGuest()
                 && !instance.limitedTo(applications.allowedAddresses(service)).equals(instance)) {
             throw new HttpStatusException(
                     403,
-                    "Permission denied: a vipAddress must be the application's name, unless an operator"
-                            + " runs pharos services settings "
-                            + service + " " + EurekaApplications.ADDRESSES + "=NAME,NAME");
+                    "Permission denied: a vipAddress must be the name of the application; to allow other addresses,"
+                            + " run pharos services settings " + service + " " + EurekaApplications.ADDRESSES
+                            + "=NAME,NAME");
         }
     }
 
@@ -200,7 +201,7 @@ public final class EurekaApi implements HttpService.Handler {
         return change.thenCompose(isKnown -> isKnown
                 ? applications.view().afterWrite().thenApply(seen -> Reply.empty(status))
                 : CompletableFuture.completedFuture(
-                        Reply.text(404, "no such instance was registered through Eureka's API")));
+                        Reply.text(404, "no such instance was registered through the Eureka API")));
     }
 
     private static EurekaInstance parse(Request request) {
@@ -212,7 +213,7 @@ public final class EurekaApi implements HttpService.Handler {
 
     private static long lastDirty(Request request) {
         String text = request.parameter("lastDirtyTimestamp").orElse("0");
-        require(TIME.matcher(text).matches(), "lastDirtyTimestamp must be a time in milliseconds");
+        require(TIME.matcher(text).matches(), "lastDirtyTimestamp must be a timestamp in milliseconds");
         return Long.parseLong(text);
     }
 
@@ -224,8 +225,8 @@ public final class EurekaApi implements HttpService.Handler {
     }
 
     /**
-     * An instance of this API keeps the override in its own key, so its program may set it, and it ends with the
-     * instance. Any other gets the override of an operator.
+     * An instance that was registered through this API stores the override in its own key, so the application may set
+     * it, and it is deleted with the instance. Any other instance gets an operator's override.
      */
     private CompletableFuture<Boolean> setStatus(Request request, User user, List<String> path, State state) {
         boolean isSet = request.method().equals("PUT");
@@ -258,19 +259,19 @@ public final class EurekaApi implements HttpService.Handler {
                                 .with("actionType", "MODIFIED")));
     }
 
-    /** Renders Eureka's answers from the texts of their instances. Thread-safe. */
+    /** Renders Eureka's responses from the texts of their instances. Thread-safe. */
     private enum EurekaFormat {
         JSON,
         XML;
 
         Reply instance(Entry entry) {
-            AnswerWriter text = new AnswerWriter();
+            ResponseWriter text = new ResponseWriter();
             text.write(this == JSON ? "{\"instance\":" + entry.json() + "}" : entry.xml());
             return reply(text);
         }
 
         Reply application(List<Entry> entries) {
-            AnswerWriter text = new AnswerWriter();
+            ResponseWriter text = new ResponseWriter();
             text.write(this == JSON ? "{\"application\":" : "");
             write(entries, text);
             text.write(this == JSON ? "}" : "");
@@ -285,7 +286,7 @@ public final class EurekaApi implements HttpService.Handler {
                     .stream()
                     .map(count -> count.getKey() + "_" + count.getValue() + "_")
                     .collect(Collectors.joining());
-            return AnswerWriter.renderTruncating(
+            return ResponseWriter.renderTruncating(
                     listed.toList(),
                     entry -> entry.source.service(),
                     entry -> textOf(entry).length(),
@@ -293,7 +294,7 @@ public final class EurekaApi implements HttpService.Handler {
         }
 
         private Reply applications(Stream<Entry> listed, String hash, long version) {
-            AnswerWriter text = new AnswerWriter();
+            ResponseWriter text = new ResponseWriter();
             String start = this == JSON
                     ? "{\"applications\":{\"versions__delta\":\"%d\",\"apps__hashcode\":\"%s\",\"application\":["
                     : "<applications><versions__delta>%d</versions__delta><apps__hashcode>%s</apps__hashcode>";
@@ -310,7 +311,7 @@ public final class EurekaApi implements HttpService.Handler {
             return reply(text);
         }
 
-        private void write(List<Entry> entries, AnswerWriter text) {
+        private void write(List<Entry> entries, ResponseWriter text) {
             JsonPrimitive name = new JsonPrimitive(entries.get(0).app);
             Stream<String> instances = entries.stream().map(this::textOf);
             if (this == JSON) {
@@ -324,7 +325,7 @@ public final class EurekaApi implements HttpService.Handler {
             return this == JSON ? entry.json() : entry.xml();
         }
 
-        private Reply reply(AnswerWriter text) {
+        private Reply reply(ResponseWriter text) {
             return text.toReply(this == JSON ? "application/json" : "application/xml");
         }
     }

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The instances of the guarded view by application, and their recent changes. Belongs to the event loop.
  *
- * <p>A client applies the delta, counts its instances by status, and fetches all if the counts differ from ours. What
- * the agent finds at its start counts as added. A client then has too many instances exactly if it has missed a
- * deletion.
+ * <p>A client applies the delta, counts its instances by status, and fetches the full list if the counts differ from
+ * ours. What the agent finds at its start counts as added. A client then has too many instances exactly if it has
+ * missed a deletion.
  */
 final class EurekaApplications {
     static final Duration DELTA_TIME = Duration.ofMinutes(3);
@@ -42,7 +42,7 @@ final class EurekaApplications {
     /** Escaping can make an instance several times as long as its record, so long instances are rendered each time. */
     private static final int MAX_KEPT_LENGTH = 4096;
 
-    /** @param addresses those that an instance may have beside its name; empty for any */
+    /** @param addresses the virtual addresses that an instance may have in addition to its name; empty for any */
     private record Rules(int unit, Optional<Set<String>> addresses) {}
 
     /** An instance, which is rendered once for each format. Thread-safe. */
@@ -101,7 +101,7 @@ final class EurekaApplications {
         }
     }
 
-    /** @param version that of its last change */
+    /** @param version the version of its last change */
     record Application(List<ServiceSnapshot> spellings, List<Entry> instances, long version) {
         static final Application NONE = new Application(List.of(), List.of(), 0);
     }
@@ -133,7 +133,7 @@ final class EurekaApplications {
 
     private final AtomicLong changedBytes = new AtomicLong();
 
-    /** Until then, a change is missing that was dropped for lack of room. */
+    /** Until this time, the delta lacks a change that was dropped to save memory. */
     private long incompleteUntil = System.nanoTime();
 
     private boolean hasUsers;

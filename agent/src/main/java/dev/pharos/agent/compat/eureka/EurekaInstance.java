@@ -62,7 +62,7 @@ record EurekaInstance(JsonObject json) {
                 fields.object("dataCenterInfo").object("metadata").text("instance-id", fields.text("hostName")));
         require(
                 NAME.matcher(id).matches() && NAME.matcher(fields.text("app")).matches(),
-                "instanceId and app may have 256 printable characters, and no slash");
+                "instanceId and app are limited to 256 printable characters, and must not contain a slash");
         JsonFields lease = fields.object("leaseInfo");
         JsonObject json = object("instanceId", id)
                 .with("hostName", fields.text("hostName"))
@@ -201,8 +201,8 @@ record EurekaInstance(JsonObject json) {
     }
 
     /**
-     * Returns what Eureka makes of this registration. A report of bad health counts first, then an override, and then
-     * what was decided before.
+     * Merges this registration with the previous one, as Eureka does. An unhealthy status takes precedence, then an
+     * override, and then the previous status.
      */
     EurekaInstance registeredOver(Optional<EurekaInstance> before) {
         EurekaInstance newest =
@@ -219,14 +219,12 @@ record EurekaInstance(JsonObject json) {
                 .with("actionType", "ADDED");
     }
 
-    /**
-     * Returns the instance for the registry. Its origin has all that was registered, so every agent can give it back.
-     */
+    /** Returns the instance for the registry. Its origin holds the whole registration, so every agent can return it. */
     ServiceInstance toRegistry(Instant registeredAt) {
         String origin = object("eureka", json).build().toString();
         if (origin.getBytes(StandardCharsets.UTF_8).length > MAX_STORED_BYTES) {
             throw new HttpStatusException(
-                    413, "an instance may have " + MAX_STORED_BYTES + " bytes, with its metadata");
+                    413, "the instance with its metadata exceeds the limit of " + MAX_STORED_BYTES + " bytes");
         }
         Map<String, String> metadata = metadata();
         metadata.remove(InstanceAttributes.SITE);
@@ -251,7 +249,7 @@ record EurekaInstance(JsonObject json) {
                 registeredAt);
     }
 
-    /** DNS and HAProxy work best with an address. But certificates have names, and loopback may be all that listens. */
+    /** Prefers the IP address, which suits DNS and HAProxy, unless TLS needs the name or the host is localhost. */
     private String host() {
         String name = text("hostName");
         boolean needsName = isAddress(name) || name.equals("localhost") || ports().containsKey("https");
@@ -313,7 +311,7 @@ record EurekaInstance(JsonObject json) {
         if (instance.weight() > 0 && (unit == 1 || shown.weight() != instance.weight())) {
             metadata.put("weight", Integer.toString(instance.weight() / unit));
         }
-        // Heartbeats aren't written, so nobody knows the time of the last one.
+        // Heartbeats aren't written, so the time of the last heartbeat is unknown.
         long since = registeredMillis(instance);
         JsonBuilder lease = JsonBuilder.copyOf(shown.json.getAsJsonObject("leaseInfo"))
                 .with("registrationTimestamp", since)
@@ -368,7 +366,7 @@ record EurekaInstance(JsonObject json) {
         OUT_OF_SERVICE,
         UNKNOWN;
 
-        /** As in Eureka, any other text is {@link #UNKNOWN}. */
+        /** As in Eureka, any other string is {@link #UNKNOWN}. */
         static EurekaStatus parse(String text) {
             return Stream.of(values())
                     .filter(status -> status.name().equalsIgnoreCase(text))
@@ -384,7 +382,7 @@ record EurekaInstance(JsonObject json) {
             };
         }
 
-        /** An instance that is starting isn't warming: that would get calls. */
+        /** STARTING does not map to warming, because a warming instance receives calls. */
         InstanceStatus inRegistry() {
             return switch (this) {
                 case UP -> InstanceStatus.UP;
@@ -393,7 +391,7 @@ record EurekaInstance(JsonObject json) {
             };
         }
 
-        /** Whether this is what an operator decides, and not what the instance knows of its own health. */
+        /** Whether an operator sets this status, as opposed to the instance reporting its own health. */
         boolean isDecision() {
             return this == UP || this == OUT_OF_SERVICE;
         }

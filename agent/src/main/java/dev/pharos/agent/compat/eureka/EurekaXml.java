@@ -35,7 +35,8 @@ final class EurekaXml {
             return new JsonFields(object(reader.getLocalName(), read(reader, 1)).build());
         } catch (XMLStreamException | MissingResourceException malformed) {
             // The JDK's parser lacks some of its own messages about DTDs.
-            throw new HttpStatusException(400, "the body is no XML, or has a DTD: " + malformed.getMessage());
+            throw new HttpStatusException(
+                    400, "the body is not valid XML, or contains a DTD: " + malformed.getMessage());
         }
     }
 
@@ -62,7 +63,7 @@ final class EurekaXml {
         return object;
     }
 
-    /** Leaves out what XML can't express, such as a key of metadata with a space: it would spoil the whole list. */
+    /** Leaves out what XML can't express, such as a metadata key with a space, which would break the whole list. */
     static String write(String name, JsonElement value) {
         if (!ELEMENT_NAME.matcher(name).matches()) {
             return "";

@@ -39,7 +39,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Changes one instance in the cluster, with the permissions of a caller. The methods complete with false only if the
- * cluster has said that it doesn't know the instance, because that makes a client register again.
+ * cluster has confirmed that the instance does not exist, because that makes a client register again.
  */
 final class InstanceWriter {
     /** Clients wait for 8 seconds, and then need time for another agent. */
@@ -90,17 +90,18 @@ final class InstanceWriter {
         return kv.get(key);
     }
 
-    /** Repeats a change whose write has lost against another one, which it reports with an empty result. */
+    /** Retries a change after a write conflict, which the change reports with an empty result. */
     private CompletableFuture<Boolean> retrying(int attempts, Supplier<CompletableFuture<Optional<Boolean>>> change) {
         if (attempts == 0) {
-            throw new HttpStatusException(503, "others keep changing " + service + "/" + id + "; try again");
+            throw new HttpStatusException(
+                    503, "too many concurrent updates of " + service + "/" + id + "; retry later");
         }
         return change.get()
                 .thenCompose(result ->
                         result.map(CompletableFuture::completedFuture).orElseGet(() -> retrying(attempts - 1, change)));
     }
 
-    /** Repeats a change of an instance that was registered through this API. Completes with false for any other. */
+    /** Changes an instance that was registered through this API, with retries. Completes with false for any other. */
     private CompletableFuture<Boolean> changeStored(Function<Stored, CompletableFuture<Optional<Boolean>>> change) {
         CompletableFuture<Optional<Boolean>> unknown = completedFuture(Optional.of(false));
         return retrying(
@@ -133,7 +134,10 @@ final class InstanceWriter {
                     Optional<Stored> before = decode(pair);
                     if (pair.isPresent() && before.isEmpty()) {
                         throw new HttpStatusException(
-                                409, service + "/" + id + " was registered in another way; use another instanceId");
+                                409,
+                                service + "/" + id
+                                        + " is already registered, but not through the Eureka API; use another"
+                                        + " instanceId");
                     }
                     EurekaInstance next = given.registeredOver(before.map(Stored::instance));
                     ServiceInstance instance =
@@ -154,7 +158,7 @@ final class InstanceWriter {
                 }));
     }
 
-    /** If that fails, the lease expires. */
+    /** Revokes a lease that has no keys. If the revocation fails, the lease expires. */
     private void dropUnused(long lease) {
         if (lease != 0) {
             detach(leases.find(lease)
@@ -175,7 +179,7 @@ final class InstanceWriter {
     }
 
     /**
-     * Renews the lease, usually without a read or a write. The view may be behind, so it never decides for false.
+     * Renews the lease, usually without a read or a write. The view may be stale, so only a read returns false.
      *
      * @param lastDirty when the client last changed the instance; if the registry lacks that change, the result is
      * false
@@ -229,10 +233,10 @@ final class InstanceWriter {
     }
 
     boolean mayClearOverride(PrefixSnapshot view) {
-        return view.get(overrideKey).isPresent() && user.rights().mayWrite(KeyRange.single(overrideKey));
+        return view.get(overrideKey).isPresent() && user.permissions().mayWrite(KeyRange.single(overrideKey));
     }
 
-    /** Without the notice that it drains, consumers would take many cancellations for a mass loss. */
+    /** Drains the instance first, or consumers would mistake many cancellations for a mass loss. */
     CompletableFuture<Boolean> cancel() {
         return changeStored(stored -> {
             ServiceInstance draining =

@@ -23,69 +23,69 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.zip.GZIPOutputStream;
 
-/** Renders and compresses an answer once for all who ask the same. Thread-safe. */
-public final class AnswerCache {
+/** Renders and compresses a response once for all identical requests. Thread-safe. */
+public final class ResponseCache {
     private static final int MIN_COMPRESSED_BYTES = 1400;
 
-    /** An estimate for the question and the entry, since most answers are smaller than that. */
+    /** The estimated overhead of a query and its cache entry, which is larger than most responses. */
     private static final int ENTRY_BYTES = 8 << 10;
 
     private static final int MAX_WAITING = 50_000;
 
     private final FairExecutor renderer;
     private final FairBudget waitingMemory;
-    private final Cache<Key, Answer> answers = Caffeine.newBuilder()
-            .maximumWeight(AgentMemoryPlan.ANSWER_CACHE_BYTES)
-            .<Key, Answer>weigher((key, answer) -> ENTRY_BYTES + answer.bytes())
+    private final Cache<Key, Entry> responses = Caffeine.newBuilder()
+            .maximumWeight(AgentMemoryPlan.RESPONSE_CACHE_BYTES)
+            .<Key, Entry>weigher((key, entry) -> ENTRY_BYTES + entry.bytes())
             .expireAfterAccess(Duration.ofMinutes(15))
             .executor(Runnable::run)
             .build();
 
     /**
-     * What is asked.
+     * A request for a cached response.
      *
-     * @param identity a value with all that the answer depends on, apart from the version of the data
-     * @param heldBytes how much data stays in memory only until the answer is rendered
+     * @param identity a value that contains everything that the response depends on, apart from the version of the data
+     * @param heldBytes how much data stays in memory only until the response is rendered
      */
-    public record Question(Request request, User user, Object identity, long heldBytes) {}
+    public record Query(Request request, User user, Object identity, long heldBytes) {}
 
-    private record Key(Object question, boolean isCompressed) {}
+    private record Key(Object query, boolean isCompressed) {}
 
-    private record Answer(long version, CompletableFuture<Reply> reply, int bytes) {}
+    private record Entry(long version, CompletableFuture<Reply> reply, int bytes) {}
 
-    AnswerCache(Executor thread, AgentMemoryPlan memory) {
-        this.waitingMemory = memory.waitingAnswers();
-        memory.measure("answer-cache", answers);
+    ResponseCache(Executor thread, AgentMemoryPlan memory) {
+        this.waitingMemory = memory.waitingResponses();
+        memory.measure("answer-cache", responses);
         this.renderer = new FairExecutor(thread, MAX_WAITING);
     }
 
     /**
-     * Returns an answer. The future may complete on another thread.
+     * Returns a response. The future may complete on another thread.
      *
      * @param render runs on another thread, so it may only use immutable values
      */
-    public CompletableFuture<Reply> get(Question question, long version, Supplier<Reply> render) {
-        boolean acceptsGzip = question.request().header("Accept-Encoding").contains("gzip");
-        Key key = new Key(question.identity(), acceptsGzip);
-        Answer known = answers.getIfPresent(key);
+    public CompletableFuture<Reply> get(Query query, long version, Supplier<Reply> render) {
+        boolean acceptsGzip = query.request().header("Accept-Encoding").contains("gzip");
+        Key key = new Key(query.identity(), acceptsGzip);
+        Entry known = responses.getIfPresent(key);
         if (known != null && known.version() == version) {
             return known.reply();
         }
-        Tenant tenant = question.user().tenant(question.request());
+        Tenant tenant = query.user().tenant(query.request());
         CompletableFuture<Reply> reply = new CompletableFuture<>();
-        Account held = hold(tenant, question.heldBytes());
-        Answer waiting = new Answer(version, reply, 0);
-        answers.put(key, waiting);
+        Account held = hold(tenant, query.heldBytes());
+        Entry waiting = new Entry(version, reply, 0);
+        responses.put(key, waiting);
         whenDone(reply, (done, failure) -> {
             held.close();
             int bytes = done == null ? 0 : done.body().remaining();
-            answers.asMap().replace(key, waiting, new Answer(version, reply, bytes));
+            responses.asMap().replace(key, waiting, new Entry(version, reply, bytes));
         });
         try {
             return reply.completeAsync(
                     () -> key.isCompressed() ? compress(render.get()) : render.get(), renderer.of(tenant));
         } catch (RejectedExecutionException busy) {
-            answers.invalidate(key);
+            responses.invalidate(key);
             reply.completeExceptionally(busy);
             return reply;
         }
@@ -94,7 +94,8 @@ public final class AnswerCache {
     private Account hold(Tenant tenant, long bytes) {
         Account account = waitingMemory.open(tenant);
         if (bytes > 0 && !account.tryCharge(bytes)) {
-            throw new HttpStatusException(429, "too many large answers are waiting for the " + tenant + "; try again");
+            throw new HttpStatusException(
+                    429, "too many large responses are pending for the " + tenant + "; retry later");
         }
         return account;
     }

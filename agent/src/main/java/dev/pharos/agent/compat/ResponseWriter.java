@@ -15,10 +15,10 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
-/** Collects the text of an answer, and refuses the request before that fills the heap. */
-public final class AnswerWriter extends Writer {
-    private static final System.Logger LOG = System.getLogger(AnswerWriter.class.getName());
-    private static final long MAX_LENGTH = AgentMemoryPlan.MAX_ANSWER_BYTES;
+/** Buffers the body of a response, and rejects the request before the body can fill the heap. */
+public final class ResponseWriter extends Writer {
+    private static final System.Logger LOG = System.getLogger(ResponseWriter.class.getName());
+    private static final long MAX_LENGTH = AgentMemoryPlan.MAX_RESPONSE_BYTES;
     private static final int TOO_LARGE = 507;
 
     /**
@@ -32,7 +32,7 @@ public final class AnswerWriter extends Writer {
      * Renders a list of instances. If it is too long, the services that take the most of it are truncated, so that one
      * service cannot make the list fail for all. The header {@code X-Pharos-Truncated} then has their number.
      *
-     * @param lengthOf returns about how long the text of an instance is
+     * @param lengthOf returns the approximate rendered length of an instance
      */
     public static <T> Reply renderTruncating(
             List<T> instances,
@@ -50,7 +50,8 @@ public final class AnswerWriter extends Writer {
                 }
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "a list is too long for the memory of the agent, and lacks instances of these services: {0}",
+                        "truncated a response that exceeds the size limit; instances of these services were omitted:"
+                                + " {0}",
                         truncated.stream().limit(10).toList());
                 return markTruncated(reply, truncated.size());
             } catch (HttpStatusException rejected) {
@@ -62,7 +63,7 @@ public final class AnswerWriter extends Writer {
         }
     }
 
-    /** Cuts all services to the greatest length at which they fit together, and notes those that were longer. */
+    /** Truncates all services to the largest length at which they fit together, and records the truncated services. */
     private static <T> List<T> cut(
             List<T> instances,
             Function<T, String> serviceOf,
@@ -128,8 +129,8 @@ public final class AnswerWriter extends Writer {
         if (text.length() + length > MAX_LENGTH) {
             throw new HttpStatusException(
                     TOO_LARGE,
-                    "the answer would have more than " + MAX_LENGTH
-                            + " bytes; ask for less, or give the agent a larger heap");
+                    "the response would exceed the limit of " + MAX_LENGTH
+                            + " bytes; request less data, or give the agent a larger heap");
         }
     }
 

@@ -12,12 +12,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A response has room for a thousand instances here. Each instance is represented by the name of its service. */
-final class AnswerWriterTest {
-    private static final int LENGTH = (int) (AgentMemoryPlan.MAX_ANSWER_BYTES / 1000);
+final class ResponseWriterTest {
+    private static final int LENGTH = (int) (AgentMemoryPlan.MAX_RESPONSE_BYTES / 1000);
 
     private static List<String> render(List<String> instances) {
         List<String> rendered = new ArrayList<>();
-        AnswerWriter.renderTruncating(instances, name -> name, name -> LENGTH, kept -> {
+        ResponseWriter.renderTruncating(instances, name -> name, name -> LENGTH, kept -> {
             if (kept.size() > 1000) {
                 throw new HttpStatusException(507, "too long");
             }
