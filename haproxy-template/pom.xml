@@ -13,7 +13,7 @@
   <artifactId>pharos-haproxy-template</artifactId>
 
   <name>Pharos HAProxy Template</name>
-  <description>HAProxy that follows the registry and is never broken by it.</description>
+  <description>Generates HAProxy's configuration from the service registry and keeps HAProxy up to date.</description>
 
   <properties>
     <is.program>true</is.program>

@@ -47,7 +47,7 @@ public final class TestSnapshots {
             }
             byName.put(service, snapshot);
         }
-        return new RegistrySnapshot(1, byName, registrySnapshot.folders(), List.of());
+        return new RegistrySnapshot(1, byName, registrySnapshot.prefixes(), List.of());
     }
 
     public static ServiceSettings settings(String... namesAndValues) {

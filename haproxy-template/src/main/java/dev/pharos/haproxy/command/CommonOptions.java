@@ -19,20 +19,21 @@ final class CommonOptions {
     @Mixin
     final DynamicOptions connection = connectionOptions();
 
-    @ArgGroup(validate = false, heading = "%nThe registry:%n")
+    @ArgGroup(validate = false, heading = "%nRegistry options:%n")
     RegistryOptions registry = new RegistryOptions();
 
-    @ArgGroup(validate = false, heading = "%nThe files:%n")
+    @ArgGroup(validate = false, heading = "%nTemplate and file options:%n")
     FileOptions files = new FileOptions();
 
-    @ArgGroup(validate = false, heading = "%nThe program that uses them:%n")
+    @ArgGroup(validate = false, heading = "%nOptions for HAProxy, or another application that reads the files:%n")
     ProgramOptions program = new ProgramOptions();
 
     @Option(
             names = "--patience",
             paramLabel = "TIME",
             defaultValue = "30s",
-            description = "for so long a command that looks once waits for the registry (${DEFAULT-VALUE})")
+            description = "how long check, explain, run --once and run --dry-run wait for the registry (default:"
+                    + " ${DEFAULT-VALUE})")
     Duration timeout = Duration.ofSeconds(30);
 
     Client connect() {
@@ -48,8 +49,8 @@ final class CommonOptions {
                         : files.socket("haproxy-stats.sock").toString());
     }
 
-    SyncPipeline delivery(SyncTarget target) {
-        return new SyncPipeline(renderer(), program.validator(), target, program.budget());
+    SyncPipeline pipeline(SyncTarget target) {
+        return new SyncPipeline(renderer(), program.validator(), target, program.rateLimiter());
     }
 
     private static DynamicOptions connectionOptions() {

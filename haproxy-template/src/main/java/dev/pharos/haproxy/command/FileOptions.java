@@ -15,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options for templates, rendered files and the state folder. */
+/** The options for templates, rendered files and the state directory. */
 final class FileOptions {
     private static final Path CONFIG = Path.of("/etc/haproxy/haproxy.cfg");
     private static final Path STATE = Path.of("/var/lib/haproxy-template");
@@ -23,48 +23,49 @@ final class FileOptions {
 
     @Option(
             names = "--home",
-            paramLabel = "FOLDER",
-            description = "keep everything in one folder: configuration, state and sockets")
+            paramLabel = "DIR",
+            description = "keep the configuration, the state and the sockets in this directory")
     @Nullable
     Path home;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description =
-                    "HAProxy's configuration, by the template that comes with this program (/etc/haproxy/haproxy.cfg)")
+            description = "HAProxy configuration file to generate (default: /etc/haproxy/haproxy.cfg)")
     @Nullable
     Path config;
 
     @Option(
             names = "--template",
             paramLabel = "FROM[:TO]",
-            description = "a template of your own and the file that it makes, by default HAProxy's configuration;"
-                    + " the first file is the one that is checked")
+            description = "render the template FROM to the file TO, which defaults to --config for the first template;"
+                    + " repeatable. The first file is passed to --check")
     List<String> templates = List.of();
 
-    @Option(names = "--set", paramLabel = "NAME=VALUE", description = "what templates find in 'options'")
+    @Option(names = "--set", paramLabel = "NAME=VALUE", description = "set options.NAME for the templates; repeatable")
     Map<String, String> set = Map.of();
 
     @Option(
             names = "--allow-raw-settings",
             split = ",",
             paramLabel = "SERVICE",
-            description = "use the settings of these services unchecked, also backend-lines and the like; whoever can"
-                    + " write them can run commands on this machine")
+            description = "use the settings of these services without validation, including backend-lines; any user"
+                    + " who can write these settings can run commands on this machine")
     List<String> rawServices = List.of();
 
     @Option(
             names = "--allow-raw-keys",
             split = ",",
             paramLabel = "PREFIX",
-            description = "keep the line breaks in these keys, with the same risk")
+            description = "preserve line breaks in the values of keys with this prefix; any user who can write these"
+                    + " keys can run commands on this machine")
     List<String> rawKeyPrefixes = List.of();
 
     @Option(
             names = "--state",
-            paramLabel = "FOLDER",
-            description = "where generations and the last known registry are kept (/var/lib/haproxy-template)")
+            paramLabel = "DIR",
+            description = "directory for the generations and the local copy of the registry (default:"
+                    + " /var/lib/haproxy-template)")
     @Nullable
     Path state;
 
@@ -72,7 +73,7 @@ final class FileOptions {
             names = "--generations",
             paramLabel = "NUMBER",
             defaultValue = "10",
-            description = "how many are kept for a rollback (${DEFAULT-VALUE})")
+            description = "number of generations to keep for a rollback (default: ${DEFAULT-VALUE})")
     int generations = 10;
 
     private Path place(@Nullable Path given, String inHome, Path usual) {
@@ -87,8 +88,8 @@ final class FileOptions {
     StateDirectory usedState() throws IOException {
         StateDirectory state = state();
         if (state.generationStore().all().isEmpty() && state.rejected().all().isEmpty()) {
-            throw new IllegalStateException(
-                    "there are no generations in " + state + "; give the --home of the running haproxy-template");
+            throw new IllegalStateException("there are no generations in " + state
+                    + "; specify the --home or --state of the running haproxy-template");
         }
         return state;
     }
@@ -127,12 +128,12 @@ final class FileOptions {
 
     private List<Template> templates() {
         if (templates.isEmpty()) {
-            return List.of(new Template(Template.SHIPPED + "haproxy.cfg", config()));
+            return List.of(new Template(Template.BUILT_IN + "haproxy.cfg", config()));
         }
         List<Template> given = new ArrayList<>();
         for (String text : templates) {
             int colon = text.lastIndexOf(':');
-            if (colon >= (text.startsWith(Template.SHIPPED) ? Template.SHIPPED.length() : 0)) {
+            if (colon >= (text.startsWith(Template.BUILT_IN) ? Template.BUILT_IN.length() : 0)) {
                 given.add(new Template(text.substring(0, colon), Path.of(text.substring(colon + 1))));
             } else {
                 given.add(

@@ -53,13 +53,14 @@ public final class HaproxyTemplateCommands {
 
     @Command(
             name = "haproxy-template",
-            description = "Lets HAProxy, or any program with files, follow the registry; without a command, it runs.")
+            description = "Generates the configuration of HAProxy, or of another application, from the service"
+                    + " registry and keeps it up to date. The default command is run.")
     private static final class Root {}
 
     private static final OptionSpec HELP = OptionSpec.builder("-h", "--help")
             .usageHelp(true)
             .scopeType(ScopeType.INHERIT)
-            .description("say this")
+            .description("show this help")
             .build();
 
     private static final OptionSpec VERSION = OptionSpec.builder("--version")
@@ -85,14 +86,14 @@ public final class HaproxyTemplateCommands {
                 .setOut(out)
                 .setErr(err)
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
-                    err.println(words(failure));
+                    err.println(describe(failure));
                     return 1;
                 });
         return line.execute(withCommand(arguments, line));
     }
 
     /** The message of a FileSystemException may be only the file's name, so its class is added. */
-    private static String words(Exception failure) {
+    private static String describe(Exception failure) {
         String message = failure.getMessage();
         return message == null || failure instanceof FileSystemException ? failure.toString() : message;
     }
@@ -122,14 +123,15 @@ public final class HaproxyTemplateCommands {
 
     @Command(
             name = "check",
-            description = "Makes the files of what the registry says now, has them judged and throws them away.")
+            description =
+                    "Renders and validates the files for the current state of the registry, without installing them.")
     private static final class CheckCommand extends Subcommand {
         @Override
         int run(PrintWriter out) throws Exception {
             try (RenderPreview preview = new RenderPreview(options)) {
                 CommandResult result =
-                        preview.render(options.timeout).renderResult().judge(options.program.validator());
-                result.words().lines().forEach(out::println);
+                        preview.render(options.timeout).renderResult().validate(options.program.validator());
+                result.output().lines().forEach(out::println);
                 out.println(result.isAccepted() ? "accepted" : "rejected");
                 return result.isAccepted() ? 0 : 1;
             }
@@ -140,7 +142,7 @@ public final class HaproxyTemplateCommands {
      * Shows which lines of the files come from which keys of a service. This works with any template: it renders the
      * files once without each key, and the lines that are missing then come from that key.
      */
-    @Command(name = "explain", description = "Tells which keys of a service, of which revisions, made which lines.")
+    @Command(name = "explain", description = "Shows which keys and revisions of a service produced which lines.")
     private static final class ExplainCommand extends Subcommand {
         @Parameters(paramLabel = "SERVICE")
         private String service = "";
@@ -152,12 +154,13 @@ public final class HaproxyTemplateCommands {
                 RegistrySnapshot snapshot = rendered.snapshot();
                 ServiceSnapshot serviceSnapshot = snapshot.members(service);
                 if (serviceSnapshot.isEmpty()) {
-                    out.println("the registry has no service " + service + "; 'pharos services list' shows all");
+                    out.println(
+                            "the registry has no service " + service + "; 'pharos services list' shows all services");
                     return 1;
                 }
                 out.println(service + ": " + serviceSnapshot);
                 conflict(rendered).ifPresent(reason -> out.println("conflict: " + reason));
-                DiscoveryKeys keys = new DiscoveryKeys(options.registry.folder);
+                DiscoveryKeys keys = new DiscoveryKeys(options.registry.registryPrefix);
                 for (KeyValue pair :
                         preview.registry().catalog().rawSnapshot().withPrefix(keys.servicePrefix(service))) {
                     out.println(TerminalText.line(pair.key().toUtf8() + " @" + pair.modRevision() + " "
@@ -169,15 +172,15 @@ public final class HaproxyTemplateCommands {
                             .orElse(serviceSnapshot);
                     missing(preview, rendered, snapshot.with(service, without)).forEach(out::println);
                 }
-                out.println("without the service as a whole, these would not be there:");
+                out.println("all lines that depend on the service:");
                 missing(preview, rendered, snapshot.without(service)).forEach(out::println);
                 return 0;
             }
         }
 
         /**
-         * Returns the conflict of the service. Conflicts between services are found here. Only the program that runs
-         * HAProxy knows whether another program uses a port, so its report is read as well.
+         * Returns the conflict of the service. Conflicts between services are found here. Only the running
+         * haproxy-template knows whether another process uses a port, so its report is read as well.
          */
         private Optional<String> conflict(Preview rendered) throws IOException {
             String found = rendered.renderResult().rejected().get(service);
@@ -200,14 +203,14 @@ public final class HaproxyTemplateCommands {
         }
     }
 
-    @Command(name = "generations", description = "Lists what was in force, and what was refused, the newest first.")
+    @Command(name = "generations", description = "Lists the applied and the rejected configurations, newest first.")
     private static final class GenerationsCommand extends Subcommand {
         @Override
         int run(PrintWriter out) throws Exception {
             StateDirectory state = options.files.usedState();
             state.generationStore().all().forEach(one -> out.println(line(one)));
             if (!state.rejected().all().isEmpty()) {
-                out.println("refused:");
+                out.println("rejected:");
                 state.rejected().all().forEach(one -> out.println(line(one)));
             }
             return 0;
@@ -221,10 +224,9 @@ public final class HaproxyTemplateCommands {
 
     @Command(
             name = "rollback",
-            description =
-                    "Puts an earlier generation back in force. It stays, whatever the registry says, until 'resume'.")
+            description = "Restores an earlier generation, and ignores changes in the registry until you run 'resume'.")
     private static final class RollbackCommand extends Subcommand {
-        @Parameters(paramLabel = "GENERATION", arity = "0..1", description = "the one before the newest, if not given")
+        @Parameters(paramLabel = "GENERATION", arity = "0..1", description = "defaults to the second newest")
         private @Nullable Long number;
 
         @Override
@@ -232,7 +234,7 @@ public final class HaproxyTemplateCommands {
             StateDirectory state = options.files.state();
             Optional<Generation> wanted = find(state.generationStore());
             if (wanted.isEmpty()) {
-                out.println("there is no such generation; 'generations' lists them");
+                out.println("there is no such generation; 'haproxy-template generations' lists the stored generations");
                 return 1;
             }
             long generation = wanted.get().number();
@@ -240,11 +242,12 @@ public final class HaproxyTemplateCommands {
             SyncStatus status = new SyncStatus();
             try (SyncTarget target = options.program.target(options.files)) {
                 RoundResult result =
-                        new Synchronizer(RegistrySource.none(), options.delivery(target), state, status).round();
-                status.state().trouble().ifPresent(problem -> out.println(problem.text()));
-                out.println("generation " + generation + (result == RoundResult.WELL ? " is in force" : " is wanted")
-                        + ", whatever the registry says, until 'resume'");
-                return result == RoundResult.WELL ? 0 : 1;
+                        new Synchronizer(RegistrySource.none(), options.pipeline(target), state, status).round();
+                status.state().problem().ifPresent(problem -> out.println(problem.text()));
+                String outcome = result == RoundResult.IN_SYNC ? " is in effect" : " is pinned but not yet in effect";
+                out.println(
+                        "generation " + generation + outcome + "; changes in the registry are ignored until 'resume'");
+                return result == RoundResult.IN_SYNC ? 0 : 1;
             }
         }
 
@@ -255,7 +258,7 @@ public final class HaproxyTemplateCommands {
         }
     }
 
-    @Command(name = "resume", description = "Ends a rollback: the registry counts again.")
+    @Command(name = "resume", description = "Resumes applying changes from the registry after a rollback.")
     private static final class ResumeCommand extends Subcommand {
         @Override
         int run(PrintWriter out) throws Exception {
@@ -264,9 +267,9 @@ public final class HaproxyTemplateCommands {
         }
     }
 
-    @Command(name = "status", description = "Tells how it goes; ends with 1 if something is wrong.")
+    @Command(name = "status", description = "Prints the status as JSON. Exits with 1 if there is a problem.")
     private static final class StatusCommand extends Subcommand {
-        /** An older report means that the program isn't running: it writes one at least every 30 seconds. */
+        /** An older report means that the process isn't running: it writes one at least every 30 seconds. */
         private static final Duration FRESH = Duration.ofMinutes(2);
 
         @Override
@@ -274,8 +277,8 @@ public final class HaproxyTemplateCommands {
             StateDirectory state = options.files.state();
             Optional<String> report = AtomicFileWriter.read(state.status());
             if (report.isEmpty()) {
-                out.println("nothing has run with the state in " + state
-                        + " yet; --home or --state say where that of your haproxy-template is");
+                out.println("there is no status in " + state
+                        + "; start haproxy-template, or specify the --home or --state of the running process");
                 return 1;
             }
             out.println(report.get());
@@ -284,8 +287,8 @@ public final class HaproxyTemplateCommands {
             if (age.compareTo(FRESH) > 0) {
                 spec.commandLine()
                         .getErr()
-                        .println("this was written " + age.toSeconds()
-                                + " seconds ago; haproxy-template does not run any more");
+                        .println("this status was written " + age.toSeconds()
+                                + " seconds ago; haproxy-template is probably no longer running");
                 return 1;
             }
             return report.get().contains("\"well\": true") ? 0 : 1;
@@ -301,7 +304,7 @@ public final class HaproxyTemplateCommands {
             Matcher found = FORM.matcher(text);
             if (!found.matches()) {
                 throw new TypeConversionException(
-                        "'" + text + "' is not a duration; write it like 50ms, 2s, 10m, 4h or 1d");
+                        "'" + text + "' is not a valid duration; use a value such as 50ms, 2s, 10m, 4h or 1d");
             }
             long number = Long.parseLong(found.group(1));
             return switch (found.group(2)) {

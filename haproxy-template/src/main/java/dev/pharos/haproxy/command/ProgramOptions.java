@@ -14,33 +14,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options for the program that uses the files: how it is checked, reached and reloaded. */
+/** The options for the application that uses the files: how it is checked, reached and reloaded. */
 final class ProgramOptions {
     @Option(
             names = "--check",
             paramLabel = "COMMAND",
-            description = "judges files before they are in place; empty for none (haproxy -c -f {file})")
+            description = "command that validates new files before they are installed; empty disables validation"
+                    + " (default: haproxy -c -f {file})")
     @Nullable
     String check;
 
     @Option(
             names = "--master",
             paramLabel = "SOCKET",
-            description = "what HAProxy was started with as -S (/run/haproxy-master.sock)")
+            description = "HAProxy's master socket, as set with its option -S (default: /run/haproxy-master.sock)")
     @Nullable
     String master;
 
     @Option(
             names = "--stats",
             paramLabel = "SOCKET",
-            description = "HAProxy's 'stats socket' of level admin; with --reload, no master is needed")
+            description =
+                    "HAProxy's 'stats socket' with level admin; together with --reload, it replaces the master socket")
     @Nullable
     String stats;
 
     @Option(
             names = "--reload",
             paramLabel = "COMMAND",
-            description = "lets the program read its files again; without --stats it is any program, such as nginx")
+            description = "command that reloads the configuration; without --stats, the application need not be"
+                    + " HAProxy (for example, nginx)")
     @Nullable
     String reload;
 
@@ -49,7 +52,8 @@ final class ProgramOptions {
             paramLabel = "PROGRAM",
             arity = "0..1",
             fallbackValue = "haproxy",
-            description = "start HAProxy, with a master at --master, and start it again whenever it ends")
+            description = "start HAProxy with its master socket at --master, and restart it whenever it exits (default"
+                    + " PROGRAM: haproxy)")
     @Nullable
     String exec;
 
@@ -60,21 +64,22 @@ final class ProgramOptions {
             names = "--drain",
             paramLabel = "TIME",
             defaultValue = "30s",
-            description = "for so long sessions may last whose server goes (${DEFAULT-VALUE})")
+            description = "how long the sessions of a removed server may continue before they are closed (default:"
+                    + " ${DEFAULT-VALUE})")
     Duration drain = Duration.ofSeconds(30);
 
     @Option(
             names = "--reload-gap",
             paramLabel = "TIME",
             defaultValue = "1s",
-            description = "between two reloads at least (${DEFAULT-VALUE})")
+            description = "minimum interval between two reloads (default: ${DEFAULT-VALUE})")
     Duration reloadGap = Duration.ofSeconds(1);
 
     @Option(
             names = "--reload-every",
             paramLabel = "TIME",
             defaultValue = "10s",
-            description = "after ten reloads without a rest, one in this time (${DEFAULT-VALUE})")
+            description = "minimum interval between reloads after a burst of ten (default: ${DEFAULT-VALUE})")
     Duration reloadEvery = Duration.ofSeconds(10);
 
     private static final int BURST = 10;
@@ -84,11 +89,11 @@ final class ProgramOptions {
         return new ConfigValidator(check != null ? check : program + " -c -f " + ConfigValidator.FILE);
     }
 
-    ReloadRateLimiter budget() {
+    ReloadRateLimiter rateLimiter() {
         return new ReloadRateLimiter(BURST, reloadEvery, reloadGap, System.nanoTime());
     }
 
-    /** Returns the program to update. Doesn't connect yet. */
+    /** Returns the application to update. Doesn't connect yet. */
     SyncTarget target(FileOptions files) {
         if (reload != null && stats == null) {
             return new CommandTarget(reload);
@@ -107,18 +112,18 @@ final class ProgramOptions {
         return options.withDrainTime(drain).withServers(staticServers ? ServerUpdates.STATIC : ServerUpdates.DYNAMIC);
     }
 
-    /** The same, but with {@code --exec} a child process. Another thread calls {@code whenEnded} when it has ended. */
-    SyncTarget target(FileOptions files, Runnable whenEnded) {
+    /** Like {@link #target(FileOptions)}, but runs HAProxy with {@code --exec}, and reports when it exits. */
+    SyncTarget target(FileOptions files, Runnable onExit) {
         if (exec == null) {
             return target(files);
         }
         if (reload != null || stats != null) {
             throw new IllegalArgumentException(
-                    "--exec reloads by its master; it goes with neither --reload nor --stats");
+                    "--exec cannot be combined with --reload or --stats, because it uses the master socket");
         }
         String address = masterAddress(files);
         ChildHaproxyTarget.Start start =
                 new ChildHaproxyTarget.Start(exec, address, files.first(), files.socket("haproxy-exec.pid"));
-        return new ChildHaproxyTarget(start, withServerOptions(RunningHaproxyOptions.master(address)), whenEnded);
+        return new ChildHaproxyTarget(start, withServerOptions(RunningHaproxyOptions.master(address)), onExit);
     }
 }

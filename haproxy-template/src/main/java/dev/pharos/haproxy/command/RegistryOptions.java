@@ -15,15 +15,15 @@ import picocli.CommandLine.Option;
 final class RegistryOptions {
     @Option(
             names = "--services",
-            paramLabel = "FOLDER",
+            paramLabel = "PREFIX",
             defaultValue = "discovery",
-            description = "where services lie in the registry (${DEFAULT-VALUE})")
-    String folder = "discovery";
+            description = "key prefix of the service registry (default: ${DEFAULT-VALUE})")
+    String registryPrefix = "discovery";
 
     @Option(
             names = "--cluster",
             paramLabel = "PORT",
-            description = "also serve the members of the registry's own cluster at this port")
+            description = "also forward connections on this port to the members of the registry's cluster")
     @Nullable
     String clusterPort;
 
@@ -31,23 +31,29 @@ final class RegistryOptions {
             names = "--minimum",
             paramLabel = "NUMBER",
             defaultValue = "1",
-            description = "lost instances of a service are kept if fewer would remain (${DEFAULT-VALUE})")
+            description = "keep the lost instances of a service while fewer than this number are available (default:"
+                    + " ${DEFAULT-VALUE})")
     int minimum = 1;
 
-    @Option(names = "--empty", paramLabel = "keep|drop", defaultValue = "keep", description = "drop: not even then")
+    @Option(
+            names = "--empty",
+            paramLabel = "keep|drop",
+            defaultValue = "keep",
+            description = "whether to keep or drop lost instances below --minimum (default: ${DEFAULT-VALUE})")
     BelowMinimum belowMinimum = BelowMinimum.KEEP;
 
     @Option(
             names = "--max-loss",
-            paramLabel = "SHARE",
+            paramLabel = "FRACTION",
             defaultValue = "0.5",
-            description = "if more of a service vanish within half a minute, they are kept, too (${DEFAULT-VALUE})")
+            description = "if more than this fraction of a service's instances disappears within 30 seconds, keep them"
+                    + " for up to ten minutes (default: ${DEFAULT-VALUE})")
     double maxLoss = 0.5;
 
     RegistrySourceOptions source(RegistryCacheFiles cacheFiles) {
         SelfPreservationOptions usual = SelfPreservationOptions.defaults();
         return new RegistrySourceOptions(
-                new DiscoveryKeys(folder),
+                new DiscoveryKeys(registryPrefix),
                 new SelfPreservationOptions(maxLoss, usual.toleratedLosses(), usual.window(), usual.holdTime()),
                 new RetentionOptions(minimum, belowMinimum, RetentionOptions.DEFAULT_TIMEOUT),
                 cacheFiles,

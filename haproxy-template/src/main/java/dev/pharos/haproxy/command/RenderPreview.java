@@ -41,7 +41,7 @@ final class RenderPreview implements AutoCloseable {
     /**
      * Waits until all data for the templates has been loaded, and renders the files.
      *
-     * @throws IllegalStateException if the registry doesn't answer before the timeout
+     * @throws IllegalStateException if the registry doesn't respond before the timeout
      */
     Preview render(Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
@@ -51,7 +51,7 @@ final class RenderPreview implements AutoCloseable {
                 RenderResult renderResult = renderer.render(snapshot);
                 if (renderResult.isComplete()) {
                     if (!registry.catalog().isReady()) {
-                        LOG.log(Level.WARNING, "the registry has not answered, so this is based on the saved copy");
+                        LOG.log(Level.WARNING, "the registry has not responded; using the saved copy instead");
                     }
                     return new Preview(snapshot, renderResult);
                 }
@@ -60,8 +60,8 @@ final class RenderPreview implements AutoCloseable {
             debouncer.await(Duration.ofMillis(200));
         }
         throw new IllegalStateException(registry.unavailableReason()
-                .orElse("not all that the templates read was known within " + timeout.toSeconds()
-                        + " seconds; --patience gives it longer"));
+                .orElse("the data for the templates was not loaded within " + timeout.toSeconds()
+                        + " seconds; increase --patience to wait longer"));
     }
 
     LiveRegistrySource registry() {
@@ -76,11 +76,11 @@ final class RenderPreview implements AutoCloseable {
     public void close() {
         registry.close();
         client.close();
-        try (Stream<Path> files = Files.list(cacheFiles.folder())) {
+        try (Stream<Path> files = Files.list(cacheFiles.directory())) {
             for (Path file : files.toList()) {
                 Files.deleteIfExists(file);
             }
-            Files.deleteIfExists(cacheFiles.folder());
+            Files.deleteIfExists(cacheFiles.directory());
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

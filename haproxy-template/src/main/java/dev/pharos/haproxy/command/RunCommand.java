@@ -43,52 +43,52 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-@Command(name = "run", description = "Follows the registry until it is stopped.")
+@Command(name = "run", description = "Keeps HAProxy in sync with the registry until the process is stopped.")
 final class RunCommand extends HaproxyTemplateCommands.Subcommand {
     private static final System.Logger LOG = System.getLogger(RunCommand.class.getName());
 
-    @Option(names = "--once", description = "end when the newest state is in force")
+    @Option(names = "--once", description = "exit as soon as the latest state of the registry is in effect")
     private boolean once;
 
-    @Option(names = "--dry-run", description = "show what would change and how, and change nothing")
-    private boolean dry;
+    @Option(names = "--dry-run", description = "show the changes and how they would be applied, without applying them")
+    private boolean isDryRun;
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
             defaultValue = "50ms",
-            description = "after a change, wait until there was none for so long (${DEFAULT-VALUE})")
+            description = "batch changes until the registry has been quiet for this long (default: ${DEFAULT-VALUE})")
     private Duration quiet = Duration.ofMillis(50);
 
     @Option(
             names = "--wait-most",
             paramLabel = "TIME",
             defaultValue = "500ms",
-            description = "but not longer than this (${DEFAULT-VALUE})")
+            description = "maximum time for which --wait delays a change (default: ${DEFAULT-VALUE})")
     private Duration max = Duration.ofMillis(500);
 
-    @Option(names = "--status", paramLabel = "HOST:PORT", description = "answer /status and /metrics over HTTP here")
+    @Option(names = "--status", paramLabel = "HOST:PORT", description = "HTTP address for /status and /metrics")
     private @Nullable String status;
 
     @Option(
             names = "--publish",
             paramLabel = "NAME",
             description = "show the generations in the web console under this name, and allow rollbacks from there;"
-                    + " the files are then in the store, under pharos.haproxy/")
+                    + " this stores the generated files in the cluster, under pharos.haproxy/")
     private @Nullable String publishedName;
 
-    @Option(names = "--keys", paramLabel = "PREFIX", description = "follow these plain keys from the beginning")
+    @Option(names = "--keys", paramLabel = "PREFIX", description = "watch keys with this prefix from startup")
     private List<String> keys = List.of();
 
     @Option(
             names = "--hook",
             paramLabel = "COMMAND",
-            description = "run this after new generations; it may fail and take its time")
+            description = "command to run in the background after each new generation; a failure is only logged")
     private String hook = "";
 
     @Override
     int run(PrintWriter out) throws Exception {
-        return dry ? show(out) : follow();
+        return isDryRun ? show(out) : follow();
     }
 
     private int show(PrintWriter out) throws IOException, InterruptedException {
@@ -98,12 +98,12 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
             for (TextFile file : files) {
                 String before = AtomicFileWriter.read(file.path()).orElse("");
                 List<String> lines = LineDiff.show(before, file.text());
-                out.println(file.path() + (lines.isEmpty() ? ": as it is" : ":"));
+                out.println(file.path() + (lines.isEmpty() ? ": unchanged" : ":"));
                 lines.forEach(out::println);
             }
             Optional<String> ambiguity = rendered.renderResult().ambiguity();
             if (ambiguity.isPresent()) {
-                out.println("refused: " + ambiguity.get());
+                out.println("rejected: " + ambiguity.get());
                 return 1;
             }
             TextFile first = files.get(0);
@@ -118,16 +118,16 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
     }
 
     private int follow() throws IOException, InterruptedException {
-        rejectIf(once && options.program.exec != null, "--once would leave HAProxy without --exec to look after it");
-        rejectIf(once && !hook.isBlank(), "--hook does not run with --once; run your command after this one");
+        rejectIf(once && options.program.exec != null, "--once cannot be combined with --exec");
+        rejectIf(once && !hook.isBlank(), "--hook cannot be combined with --once; run your command afterwards");
         rejectIf(
                 publishedName != null && (once || publishedName.isEmpty() || publishedName.contains("/")),
-                "--publish needs a name without a slash, such as lb-1, and can't be used with --once");
+                "--publish requires a name without a slash, such as lb-1, and cannot be combined with --once");
         StateDirectory state = options.files.state();
         if (options.program.exec == null) {
             return follow(state);
         }
-        Closeable lock = requireAlone(state);
+        Closeable lock = lockForExec(state);
         try (lock) {
             return follow(state);
         }
@@ -139,12 +139,12 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
         }
     }
 
-    /** Acquires the lock that prevents two programs from stopping each other's HAProxy. */
-    private static Closeable requireAlone(StateDirectory state) throws IOException {
+    /** Acquires the lock that prevents two processes from stopping each other's HAProxy. */
+    private static Closeable lockForExec(StateDirectory state) throws IOException {
         return state.tryLockForExec()
                 .orElseThrow(
-                        () -> new IllegalStateException("another haproxy-template runs a HAProxy with the state in "
-                                + state + ", or is still ending; stop it first, or give this one another --home"));
+                        () -> new IllegalStateException("another haproxy-template with --exec is using the state in "
+                                + state + " or is still shutting down; stop it first, or use another --home"));
     }
 
     private int follow(StateDirectory state) throws IOException, InterruptedException {
@@ -156,15 +156,15 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
                 SyncTarget target = options.program.target(options.files, debouncer::signal)) {
             registry.follow(keys);
             registry.memoryPlan().addTo(syncStatus.metrics());
-            SyncPipeline pipeline = options.delivery(target);
+            SyncPipeline pipeline = options.pipeline(target);
             Synchronizer synchronizer = new Synchronizer(registry, pipeline, state, syncStatus);
             if (once) {
                 return runOnce(debouncer, synchronizer, syncStatus, registry.catalog());
             }
             registry.enableDrainAcks();
             Optional<GenerationPublisher> publisher = Optional.ofNullable(publishedName)
-                    .map(name ->
-                            new GenerationPublisher(client, options.registry.folder, name, state, debouncer::signal));
+                    .map(name -> new GenerationPublisher(
+                            client, options.registry.registryPrefix, name, state, debouncer::signal));
             Instant start = Instant.now();
             Supplier<StatusReport> reports = () -> {
                 Instant now = Instant.now();
@@ -183,7 +183,7 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
             };
             try {
                 serve(
-                        new SyncLoop(debouncer, synchronizer, pipeline.budget(), afterRound),
+                        new SyncLoop(debouncer, synchronizer, pipeline.rateLimiter(), afterRound),
                         new StatusPages(reports, syncStatus.metrics()));
             } finally {
                 publisher.ifPresent(GenerationPublisher::close);
@@ -199,16 +199,16 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
         while (System.nanoTime() < end) {
             boolean isCurrent = catalog.isReady();
             RoundResult result = synchronizer.round();
-            if ((result == RoundResult.WELL && isCurrent) || result == RoundResult.FAILED) {
-                return result == RoundResult.WELL ? 0 : 1;
+            if ((result == RoundResult.IN_SYNC && isCurrent) || result == RoundResult.FAILED) {
+                return result == RoundResult.IN_SYNC ? 0 : 1;
             }
             debouncer.await(Duration.ofMillis(200));
         }
         LOG.log(
                 System.Logger.Level.ERROR,
-                "not done within {0} seconds; --patience gives it longer. {1}",
+                "the configuration was not applied within {0} seconds (see --patience): {1}",
                 options.timeout.toSeconds(),
-                syncStatus.state().trouble().map(Problem::text).orElse("The registry has not answered"));
+                syncStatus.state().problem().map(Problem::text).orElse("the registry has not responded"));
         return 1;
     }
 
@@ -230,17 +230,17 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
         try {
             return new InetSocketAddress(host, Integer.parseInt(text.substring(colon + 1)));
         } catch (IllegalArgumentException unfit) {
-            throw new ParameterException(spec.commandLine(), "--status is HOST:PORT, not " + text, unfit);
+            throw new ParameterException(spec.commandLine(), "--status must be HOST:PORT, not " + text, unfit);
         }
     }
 
     private static Optional<String> findRejection(ServiceCatalog catalog, Optional<GenerationPublisher> publisher) {
         return catalog.rejection()
-                .map(reason -> "the registry refuses to be read: " + reason)
-                .or(() -> catalog.sitesRejection().map(reason -> "calls can't fail over to other sites: " + reason))
+                .map(reason -> "the registry rejects reads: " + reason)
+                .or(() -> catalog.sitesRejection().map(reason -> "calls cannot fail over to other sites: " + reason))
                 .or(() -> publisher
                         .flatMap(GenerationPublisher::rejection)
-                        .map(reason -> "the registry refuses --publish: " + reason));
+                        .map(reason -> "the registry rejects requests for --publish: " + reason));
     }
 
     /**
@@ -271,7 +271,7 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
                 hook.ifPresent(HookRunner::signal);
                 knownGeneration = newest;
             }
-            if (result == RoundResult.WELL && !isReady) {
+            if (result == RoundResult.IN_SYNC && !isReady) {
                 isReady = true;
                 Systemd.notifyReady();
             }
@@ -281,7 +281,7 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
             if (silence.isPresent() && !isSilent) {
                 LOG.log(System.Logger.Level.WARNING, silence.get().text());
             } else if (silence.isEmpty() && isSilent) {
-                LOG.log(System.Logger.Level.INFO, "the registry answers again");
+                LOG.log(System.Logger.Level.INFO, "the registry is responding again");
             }
             isSilent = silence.isPresent();
         }
@@ -292,7 +292,7 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
                 Files.writeString(aside, report.json());
                 Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             } catch (IOException failure) {
-                LOG.log(System.Logger.Level.DEBUG, "no report on disk: {0}", failure.toString());
+                LOG.log(System.Logger.Level.DEBUG, "cannot write the status file: {0}", failure.toString());
             }
         }
     }
@@ -330,7 +330,7 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
                     signals.drainPermits();
                     CommandResult result = command.run();
                     if (!result.isAccepted()) {
-                        LOG.log(System.Logger.Level.WARNING, "the hook failed: {0}", result.words());
+                        LOG.log(System.Logger.Level.WARNING, "the hook failed: {0}", result.output());
                     }
                 }
             } catch (InterruptedException stopped) {

@@ -55,7 +55,7 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
         List<ServerChange> changes = compareServers(old, now);
         if (!changes.isEmpty() && !now.isPlain()) {
             elsewhere.add(
-                    label + ": a server changed, and conditions or default-server lines stand between the servers");
+                    label + ": a server changed in a section with conditions or with default-server after a server");
         }
         servers.addAll(changes);
     }
@@ -73,9 +73,9 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
         Set<String> old = labels(before);
         Set<String> now = labels(after);
         now.stream().filter(label -> !old.contains(label)).forEach(label -> differences.add(label + " is new"));
-        old.stream().filter(label -> !now.contains(label)).forEach(label -> differences.add(label + " is gone"));
+        old.stream().filter(label -> !now.contains(label)).forEach(label -> differences.add(label + " was removed"));
         if (differences.isEmpty()) {
-            differences.add("the sections stand in another order, or one names other defaults");
+            differences.add("the order of the sections changed, or a section refers to different defaults");
         }
         return differences;
     }
@@ -104,9 +104,9 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
             return Optional.of("`" + after.get(place) + "` is new");
         }
         if (after.size() < before.size()) {
-            return Optional.of("`" + before.get(place) + "` is gone");
+            return Optional.of("`" + before.get(place) + "` was removed");
         }
-        return Optional.of("`" + after.get(place) + "` was `" + before.get(place) + "`");
+        return Optional.of("`" + after.get(place) + "` replaces `" + before.get(place) + "`");
     }
 
     private static boolean haveSameTokens(String before, String after) {

@@ -38,7 +38,7 @@ public final class ConfigSection {
 
     /** Returns the section's name for messages, such as {@code backend orders}. */
     public String label() {
-        return header.isEmpty() ? "the beginning" : (kind() + " " + name()).strip();
+        return header.isEmpty() ? "the text before the first section" : (kind() + " " + name()).strip();
     }
 
     /** Returns the name of the {@code defaults} section that it refers to. */

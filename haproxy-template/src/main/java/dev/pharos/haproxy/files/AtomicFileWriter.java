@@ -21,7 +21,7 @@ import java.util.Optional;
  * <p><b>Guarantee.</b> At any time, also after a power failure, each file has either the complete old or the complete
  * new text, with the same owner and mode as before. If the disk is full, all files keep their old text.
  *
- * <p><b>Limits.</b> Several files are replaced one after the other, so a program that reads them in between finds old
+ * <p><b>Limits.</b> Several files are replaced one after the other, so a process that reads them in between finds old
  * and new ones. A file that can't be renamed, because it is a mount point or its owner can't be preserved, is
  * overwritten: readers may see a part of it. If that fails, the old text is restored.
  */
@@ -69,11 +69,11 @@ public final class AtomicFileWriter {
         }
     }
 
-    /** Creates the folder of a file if it is missing. */
+    /** Creates the directory of a file if it is missing. */
     static void prepare(Path file) throws IOException {
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder != null && !Files.exists(folder)) {
-            Files.createDirectories(folder);
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory != null && !Files.exists(directory)) {
+            Files.createDirectories(directory);
         }
     }
 
@@ -111,12 +111,12 @@ public final class AtomicFileWriter {
             }
             DurableFiles.rename(aside, place);
         } catch (ClosedByInterruptException stopped) {
-            LOG.log(System.Logger.Level.DEBUG, "{0} is on disk a little later", place);
+            LOG.log(System.Logger.Level.DEBUG, "interrupted before {0} was synced to disk", place);
         } catch (FileSystemException rejected) {
             if (!Files.exists(place)) {
                 throw rejected;
             }
-            LOG.log(System.Logger.Level.DEBUG, "{0} is written over: {1}", place, rejected.toString());
+            LOG.log(System.Logger.Level.DEBUG, "overwriting {0} in place: {1}", place, rejected.toString());
             overwrite(place, file.text());
         }
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Validates files with an external program before they replace the current ones. The candidates are written next to the
+ * Validates files with an external command before they replace the current ones. The candidates are written next to the
  * current files under temporary names. If one file refers to another by its full path, the reference is changed to the
  * candidate.
  *
@@ -39,7 +39,7 @@ public record ConfigValidator(String command) {
             String first = candidate(files.get(0).path()).toString();
             String line = command.replace(FILE, "'" + first.replace("'", "'\\''") + "'");
             CommandResult result = ShellCommand.of(line).run();
-            return new CommandResult(result.isAccepted(), exchange(reasons(result.words()), candidates, true));
+            return new CommandResult(result.isAccepted(), exchange(reasons(result.output()), candidates, true));
         } finally {
             for (Path candidate : candidates.values()) {
                 Files.deleteIfExists(candidate);
@@ -48,8 +48,8 @@ public record ConfigValidator(String command) {
     }
 
     /** Drops HAProxy's notices about its version and path. */
-    private static String reasons(String words) {
-        return words.lines().filter(line -> !line.startsWith("[NOTICE]")).collect(Collectors.joining("\n"));
+    private static String reasons(String output) {
+        return output.lines().filter(line -> !line.startsWith("[NOTICE]")).collect(Collectors.joining("\n"));
     }
 
     private static Path candidate(Path file) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Stores the last generations, each in its own folder:
+ * Stores the last generations, each in its own directory:
  *
  * <pre>
  *   000042/about.json    time, revision, result, and the paths of the files
@@ -29,12 +29,12 @@ public final class GenerationStore {
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
     private static final String ABOUT = "about.json";
 
-    private final Path folder;
+    private final Path directory;
     private final int kept;
 
     /** @param kept how many generations are kept; the oldest ones are deleted first */
-    GenerationStore(Path folder, int kept) {
-        this.folder = folder;
+    GenerationStore(Path directory, int kept) {
+        this.directory = directory;
         this.kept = kept;
     }
 
@@ -52,7 +52,7 @@ public final class GenerationStore {
 
     /** Returns the numbers of all generations, the newest one first. */
     public List<Long> numbers() {
-        try (Stream<Path> inside = Files.list(folder)) {
+        try (Stream<Path> inside = Files.list(directory)) {
             return inside.map(one -> one.getFileName().toString())
                     .filter(name -> name.matches("\\d{1,18}"))
                     .map(Long::valueOf)
@@ -80,14 +80,14 @@ public final class GenerationStore {
     }
 
     private Path place(long number) {
-        return folder.resolve("%06d".formatted(number));
+        return directory.resolve("%06d".formatted(number));
     }
 
     /** Stores a new generation, deletes those above the limit, and returns the new one with its number. */
     public Generation add(long revision, String story, List<TextFile> files) throws IOException {
         long number = numbers().stream().findFirst().orElse(0L) + 1;
         Generation next = new Generation(number, Instant.now(), revision, story, files);
-        Path aside = folder.resolve("new");
+        Path aside = directory.resolve("new");
         delete(aside);
         Files.createDirectories(aside);
         for (int i = 0; i < files.size(); i++) {
@@ -103,9 +103,9 @@ public final class GenerationStore {
         return next;
     }
 
-    private static void delete(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            try (Stream<Path> all = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (Stream<Path> all = Files.walk(directory)) {
                 for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
                     Files.delete(one);
                 }

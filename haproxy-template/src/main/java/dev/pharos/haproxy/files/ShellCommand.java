@@ -34,25 +34,26 @@ public record ShellCommand(String line, Duration timeout) {
                     .start();
             process.getOutputStream().close();
         } catch (IOException failure) {
-            return new CommandResult(false, "cannot be started: " + failure.getMessage());
+            return new CommandResult(false, "cannot start the command: " + failure.getMessage());
         }
-        CompletableFuture<String> words = CompletableFuture.supplyAsync(() -> listen(process.getInputStream()));
+        CompletableFuture<String> output = CompletableFuture.supplyAsync(() -> readOutput(process.getInputStream()));
         try {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                return new CommandResult(false, "did not end within " + timeout.toSeconds() + " seconds: " + line);
+                return new CommandResult(
+                        false, "the command timed out after " + timeout.toSeconds() + " seconds: " + line);
             }
             // A background process of the command may keep the pipe open.
-            String said = words.completeOnTimeout("", 1, TimeUnit.SECONDS).join();
+            String printed = output.completeOnTimeout("", 1, TimeUnit.SECONDS).join();
             return new CommandResult(
                     process.exitValue() == 0,
-                    said.strip() + (process.exitValue() == NOT_FOUND ? "; install it, or give its full path" : ""));
+                    printed.strip() + (process.exitValue() == NOT_FOUND ? "; install it, or give its full path" : ""));
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
     }
 
-    private static String listen(InputStream in) {
+    private static String readOutput(InputStream in) {
         try (in) {
             String beginning = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
             in.transferTo(java.io.OutputStream.nullOutputStream());
@@ -65,7 +66,7 @@ public record ShellCommand(String line, Duration timeout) {
     /**
      * The result of a shell command.
      *
-     * @param words the output, including warnings
+     * @param output the output, including warnings
      */
-    public record CommandResult(boolean isAccepted, String words) {}
+    public record CommandResult(boolean isAccepted, String output) {}
 }

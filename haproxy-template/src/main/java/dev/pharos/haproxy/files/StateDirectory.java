@@ -12,61 +12,61 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The folder with the program's state:
+ * The directory with the state of haproxy-template:
  *
  * <pre>
  *   generations/   the files that were applied, for a rollback
  *   rejected/      files that a check rejected, with its output
  *   registry/      the last state of the registry, and the instances that are retained
- *   pinned         the number of the generation that stays in force whatever the registry says
+ *   pinned         the number of the generation that stays in effect regardless of the registry
  *   status.json    the status, for people and tools
  *   lock           held while files change
- *   exec.lock      held by a program that runs its own HAProxy
+ *   exec.lock      held by a process that runs its own HAProxy
  * </pre>
  */
 public final class StateDirectory {
     private static final int REJECTED_KEPT = 5;
 
-    private final Path folder;
+    private final Path directory;
     private final int generationsKept;
 
-    private StateDirectory(Path folder, int generationsKept) {
-        this.folder = folder;
+    private StateDirectory(Path directory, int generationsKept) {
+        this.directory = directory;
         this.generationsKept = generationsKept;
     }
 
-    /** Opens the folder, and creates it if necessary. */
-    public static StateDirectory open(Path folder, int generationsKept) throws IOException {
-        StateDirectory state = new StateDirectory(folder.toAbsolutePath(), generationsKept);
+    /** Opens the directory, and creates it if necessary. */
+    public static StateDirectory open(Path directory, int generationsKept) throws IOException {
+        StateDirectory state = new StateDirectory(directory.toAbsolutePath(), generationsKept);
         try {
             for (String inside : List.of("generations", "rejected", "registry")) {
-                Files.createDirectories(state.folder.resolve(inside));
+                Files.createDirectories(state.directory.resolve(inside));
             }
             return state;
         } catch (IOException failure) {
             throw new IOException(
-                    "the state cannot be kept in %s (%s); name a folder of yours with --home"
-                            .formatted(state.folder, failure),
+                    "cannot create the state directory %s (%s); specify a writable directory with --home or --state"
+                            .formatted(state.directory, failure),
                     failure);
         }
     }
 
     public GenerationStore generationStore() {
-        return new GenerationStore(folder.resolve("generations"), generationsKept);
+        return new GenerationStore(directory.resolve("generations"), generationsKept);
     }
 
     /** Returns the store of rejected files. */
     public GenerationStore rejected() {
-        return new GenerationStore(folder.resolve("rejected"), REJECTED_KEPT);
+        return new GenerationStore(directory.resolve("rejected"), REJECTED_KEPT);
     }
 
-    /** Returns the folder of the registry's state, for programs that only read it. It may not exist yet. */
+    /** Returns the directory of the registry's state, for commands that only read it. It may not exist yet. */
     public static Path registry(Path state) {
         return state.resolve("registry");
     }
 
     public Path status() {
-        return folder.resolve("status.json");
+        return directory.resolve("status.json");
     }
 
     /**
@@ -74,7 +74,7 @@ public final class StateDirectory {
      * and so does the end of the process.
      */
     public Closeable lock() throws IOException {
-        FileChannel channel = FileChannel.open(folder.resolve("lock"), CREATE, WRITE);
+        FileChannel channel = FileChannel.open(directory.resolve("lock"), CREATE, WRITE);
         try {
             channel.lock();
             return channel;
@@ -84,9 +84,9 @@ public final class StateDirectory {
         }
     }
 
-    /** Acquires the lock for a program that runs its own HAProxy; empty if another one holds it. */
+    /** Acquires the lock for a process that runs its own HAProxy; empty if another one holds it. */
     public Optional<Closeable> tryLockForExec() throws IOException {
-        FileChannel channel = FileChannel.open(folder.resolve("exec.lock"), CREATE, WRITE);
+        FileChannel channel = FileChannel.open(directory.resolve("exec.lock"), CREATE, WRITE);
         if (channel.tryLock() == null) {
             channel.close();
             return Optional.empty();
@@ -103,7 +103,7 @@ public final class StateDirectory {
         }
     }
 
-    /** Keeps a generation in force, whatever the registry says. */
+    /** Keeps a generation in effect regardless of the registry. */
     public void pin(long generation) throws IOException {
         AtomicFileWriter.put(List.of(new TextFile(pin(), generation + "\n")));
     }
@@ -113,11 +113,11 @@ public final class StateDirectory {
     }
 
     private Path pin() {
-        return folder.resolve("pinned");
+        return directory.resolve("pinned");
     }
 
     @Override
     public String toString() {
-        return folder.toString();
+        return directory.toString();
     }
 }

@@ -25,8 +25,8 @@ public record Claim(String service, Kind kind, String value) {
     }
 
     /**
-     * Returns all claims of a service. Settings without an effect claim nothing: a service could otherwise let a claim
-     * grow old unnoticed, and then take what another one has.
+     * Returns all claims of a service. Settings without an effect claim nothing: a service could otherwise gain
+     * seniority with an inactive claim, and later take over a port or host from another service.
      */
     public static List<Claim> of(String service, ServiceSettings unchecked) {
         if (!SettingTypes.isWord(service)) {

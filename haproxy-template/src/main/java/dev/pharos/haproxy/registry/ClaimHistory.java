@@ -30,17 +30,17 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Records in the registry which service claimed a name, a port or a host first, so that the order is the same after a
- * restart and for all instances of this program. A key is written when a service begins to claim something, and deleted
- * when it stops. The key of a name stays, so that a service doesn't lose its requests while it has no instances. The
- * revision of the key determines the order:
+ * restart and for all haproxy-template processes. A key is written when a service begins to claim something, and
+ * deleted when it stops. The key of a name stays, so that a service doesn't lose its requests while it has no
+ * instances. The revision of the key determines the order:
  *
  * <pre>
- *   FOLDER.claims/SERVICE/name/service
- *   FOLDER.claims/SERVICE/port/9000
- *   FOLDER.claims/SERVICE/host/www.example/shop
+ *   PREFIX.claims/SERVICE/name/service
+ *   PREFIX.claims/SERVICE/port/9000
+ *   PREFIX.claims/SERVICE/host/www.example/shop
  * </pre>
  *
- * <p>The keys depend only on the settings in the registry, not on the options of this program, so that programs with
+ * <p>The keys depend only on the settings in the registry, not on the options of this process, so that processes with
  * different options don't revert each other's changes. Not thread-safe.
  */
 final class ClaimHistory implements AutoCloseable {
@@ -53,7 +53,7 @@ final class ClaimHistory implements AutoCloseable {
 
     private final Client client;
     private final DiscoveryKeys keys;
-    private final String folder;
+    private final String prefix;
     private final PrefixCache cache;
     private CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
     private volatile String loggedFailure = "";
@@ -61,15 +61,15 @@ final class ClaimHistory implements AutoCloseable {
     ClaimHistory(Client client, DiscoveryKeys keys, RegistryCacheFiles cacheFiles, Runnable whenChanged) {
         this.client = client;
         this.keys = keys;
-        this.folder = keys.folder() + ".claims/";
-        this.cache = PrefixCache.open(client, folder, cacheFiles.keys(folder));
+        this.prefix = keys.folder() + ".claims/";
+        this.cache = PrefixCache.open(client, prefix, cacheFiles.keys(prefix));
         cache.addListener(update -> whenChanged.run());
         // The cache only counts as ready after its listeners have got the first state.
         detach(cache.ready().thenRun(whenChanged));
     }
 
     private String key(Claim claim) {
-        return folder + claim.service() + "/" + claim.kind().name().toLowerCase(Locale.ROOT) + "/" + claim.value();
+        return prefix + claim.service() + "/" + claim.kind().name().toLowerCase(Locale.ROOT) + "/" + claim.value();
     }
 
     /** Returns whether the keys have been loaded from the registry. */
@@ -95,7 +95,7 @@ final class ClaimHistory implements AutoCloseable {
             }
         });
         for (KeyValue pair : recorded.keyValues()) {
-            String[] parts = pair.key().toUtf8().substring(folder.length()).split("/", -1);
+            String[] parts = pair.key().toUtf8().substring(prefix.length()).split("/", -1);
             if (parts.length == 3 && parts[1].equals("name")) {
                 since.put(new Claim(parts[0], Kind.NAME, parts[2]), pair.modRevision());
             }
@@ -122,7 +122,7 @@ final class ClaimHistory implements AutoCloseable {
             String key = key(claim);
             String settingsKey = keys.settingsKey(claim.service());
             Optional<KeyValue> settings = registry.get(settingsKey);
-            // Settings that only this program has retained don't exist for the others.
+            // Settings that only this process has retained don't exist for the others.
             if (claim.kind() == Kind.NAME || settings.isPresent()) {
                 wanted.add(key);
                 if (recorded.get(key).isEmpty()) {
@@ -132,7 +132,7 @@ final class ClaimHistory implements AutoCloseable {
             }
         }
         // A service can't keep a claim that it has dropped: deletes come first, and don't depend on its keys. A claim
-        // that is newer than the snapshot may be for settings that this program hasn't seen yet.
+        // that is newer than the snapshot may be for settings that this process hasn't seen yet.
         List<Txn> deletes = recorded.keyValues().stream()
                 .filter(pair -> !wanted.contains(pair.key().toUtf8()) && pair.modRevision() <= registry.revision())
                 .map(pair -> Txn.when(Compare.unchanged(pair))
@@ -166,9 +166,9 @@ final class ClaimHistory implements AutoCloseable {
             loggedFailure = reason;
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "the registry does not keep which service asked first for a port or host; this program needs to"
-                            + " write below {0}: {1}",
-                    folder,
+                    "cannot record which service claimed a port or host first; check that the user has write"
+                            + " permission on the prefix {0}: {1}",
+                    prefix,
                     reason);
         }
     }
@@ -179,7 +179,7 @@ final class ClaimHistory implements AutoCloseable {
         try {
             writing.get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException unwritten) {
-            LOG.log(System.Logger.Level.DEBUG, "the next start records it: {0}", unwritten.toString());
+            LOG.log(System.Logger.Level.DEBUG, "claims are recorded at the next start: {0}", unwritten.toString());
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }

@@ -28,7 +28,7 @@ public final class GeneratorMemoryPlan {
         budget.reserve("renderings", heapBytes / 8);
         HeapBudget.require(
                 runtimeBytes + registryBytes + heapBytes / 8 + retained.capacityBytes() <= budget.capacityBytes(),
-                "all parts must fit together");
+                "all parts must fit into the heap");
     }
 
     FairBudget.Account retained(String service) {

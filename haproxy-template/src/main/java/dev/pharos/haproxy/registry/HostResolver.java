@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 
 /**
  * Replaces the host names of instances by their addresses. HAProxy would look them up one by one in every check and
- * every reload, so one name whose DNS server doesn't answer would delay all services. Here, each service has at most
+ * every reload, so one name whose DNS server doesn't respond would delay all services. Here, each service has at most
  * one background thread, and only waits for its own names. A name keeps its last address while lookups fail, also
  * after a restart.
  *
@@ -87,7 +87,7 @@ public final class HostResolver {
             return hasNew;
         }
 
-        /** Keeps the known address if it is still valid, because DNS servers rotate their answers. */
+        /** Keeps the known address if it is still valid, because DNS servers rotate their responses. */
         private void lookUp(String name) {
             List<String> found = wanted.contains(name) ? dns.apply(name) : List.of();
             if (!found.isEmpty() && !found.contains(addresses.getOrDefault(name, ""))) {
@@ -119,7 +119,7 @@ public final class HostResolver {
                     .asMap()
                     .forEach((name, address) -> addresses.put(name, address.getAsString()));
         } catch (IOException | RuntimeException unusable) {
-            LOG.log(System.Logger.Level.WARNING, "cannot read the addresses of host names: {0}", unusable.toString());
+            LOG.log(System.Logger.Level.WARNING, "cannot read the saved host addresses: {0}", unusable.toString());
         }
         return addresses;
     }
@@ -149,7 +149,7 @@ public final class HostResolver {
         }
     }
 
-    /** Parses an IP address in a notation that all programs read in the same way. Never asks DNS. */
+    /** Parses an IP address in a notation that all applications parse in the same way. Never asks DNS. */
     public static Optional<InetAddress> parseAddress(String text) {
         try {
             if (IP4.matcher(text).matches()) {

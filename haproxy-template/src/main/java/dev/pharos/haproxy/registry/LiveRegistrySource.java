@@ -36,14 +36,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Guarantee.</b> Reading uses local caches: it never fails, and only waits a moment for new host names. While the
  * registry is unreachable, the last state stays. A service loses its last instances only if they deregister, or if the
- * {@link RetentionOptions} allow it. This also holds after a restart of this program.
+ * {@link RetentionOptions} allow it. This also holds after a restart of this process.
  *
  * <p><b>Limit.</b> An address may therefore belong to a dead instance; callers need health checks.
  *
  * <p>Not thread-safe.
  */
 public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
-    private static final int MAX_FOLDERS = 200;
+    private static final int MAX_PREFIXES = 200;
 
     /** How long to wait for the registry after the start before the cached state of an earlier run is used. */
     private static final long FIRST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -60,7 +60,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     private final RetainedInstancesFile instancesFile;
     private final ClaimHistory claims;
     private final HostResolver resolver;
-    private final SortedMap<String, PlainKeyCache> folders = new TreeMap<>();
+    private final SortedMap<String, PlainKeyCache> prefixes = new TreeMap<>();
 
     private Optional<ConsumerAckPublisher> drainAcks = Optional.empty();
 
@@ -105,7 +105,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     @Override
     public boolean isKnown() {
         boolean isLate = System.nanoTime() - openedAt > FIRST_ANSWER_NANOS;
-        // The program also works if its user has no permission to read the claims.
+        // The source also works if its user has no permission to read the claims.
         return catalog.isReady() ? claims.isKnown() || isLate : isLate && !retentions.isEmpty();
     }
 
@@ -120,14 +120,14 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         } catch (CallFailedException failure) {
             String endpoints = client.endpoints().stream().map(Object::toString).collect(Collectors.joining(", "));
             String problem = failure.isTransient()
-                    ? "does not answer, so nothing is known yet. Start it, or name another one with --endpoints"
-                    : "refuses this client. Its --user needs read on the prefix "
+                    ? "does not respond; start the cluster, or list its members with --endpoints"
+                    : "rejects this client; check that --user has read permission on the prefix "
                             + options.keys().rootPrefix();
             return Optional.of("the registry at " + endpoints + " " + problem + ": " + failure.getMessage());
         }
     }
 
-    /** Enables acknowledgements: from now on, draining instances learn when this program sends them no new requests. */
+    /** Enables acknowledgements: from now on, draining instances learn when this process sends them no new requests. */
     public void enableDrainAcks() {
         drainAcks = Optional.of(new ConsumerAckPublisher(client, options.keys()));
     }
@@ -160,13 +160,13 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     }
 
     @Override
-    public void follow(Collection<String> prefixes) {
-        for (String prefix : prefixes) {
-            if (folders.size() == MAX_FOLDERS && !folders.containsKey(prefix)) {
-                throw new IllegalArgumentException("templates read keys in more than " + MAX_FOLDERS
-                        + " folders; follow a folder above them with --keys");
+    public void follow(Collection<String> added) {
+        for (String prefix : added) {
+            if (prefixes.size() == MAX_PREFIXES && !prefixes.containsKey(prefix)) {
+                throw new IllegalArgumentException("templates read keys under more than " + MAX_PREFIXES
+                        + " prefixes; specify a common parent prefix with --keys");
             }
-            folders.computeIfAbsent(
+            prefixes.computeIfAbsent(
                     prefix, first -> new PlainKeyCache(client, first, options.cacheFiles(), whenChanged));
         }
     }
@@ -190,7 +190,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         instancesFile.keep(services);
         List<Claim> inOrder = new ArrayList<>();
         options.cluster().ifPresent(cluster -> {
-            // The cluster's service is an option of this program, so its claims have priority over those in settings.
+            // The cluster's service is an option of this process, so its claims have priority over those in settings.
             services.put(cluster.name(), cluster.members(client.endpoints()));
             inOrder.add(new Claim(cluster.name(), Claim.Kind.PORT, cluster.port()));
         });
@@ -198,9 +198,9 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         inOrder.addAll(claims.inOrder(services, catalog.rawSnapshot()));
         RegistrySnapshot result =
                 new RegistrySnapshot(catalog.rawSnapshot().revision(), services, new TreeMap<>(), inOrder);
-        for (Map.Entry<String, PlainKeyCache> folder : folders.entrySet()) {
-            if (folder.getValue().isKnown()) {
-                result = result.with(folder.getKey(), folder.getValue().keys());
+        for (Map.Entry<String, PlainKeyCache> cache : prefixes.entrySet()) {
+            if (cache.getValue().isKnown()) {
+                result = result.with(cache.getKey(), cache.getValue().keys());
             }
         }
         return result;
@@ -219,7 +219,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         drainAcks.ifPresent(ConsumerAckPublisher::close);
         claims.close();
         catalog.close();
-        folders.values().forEach(PlainKeyCache::close);
+        prefixes.values().forEach(PlainKeyCache::close);
     }
 
     /**
@@ -270,7 +270,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     }
 
     /**
-     * Tells draining instances when this program sends them no new requests, so that they don't have to guess how long
+     * Tells draining instances when this process sends them no new requests, so that they don't have to guess how long
      * to wait. Not thread-safe.
      */
     private static final class ConsumerAckPublisher implements AutoCloseable {

@@ -11,33 +11,33 @@ import java.util.stream.Stream;
 /**
  * The files with the last known state of the registry, for a start while it is unreachable or has lost data.
  *
- * @param folder an existing folder
+ * @param directory an existing directory
  */
-public record RegistryCacheFiles(Path folder) {
+public record RegistryCacheFiles(Path directory) {
     private static final String SERVICES = "all.services";
     private static final String KEPT = "kept.json";
     private static final String HOSTS = "hosts.json";
     private static final String KEYS = ".keys";
 
     Path services() {
-        return folder.resolve(SERVICES);
+        return directory.resolve(SERVICES);
     }
 
     Path kept() {
-        return folder.resolve(KEPT);
+        return directory.resolve(KEPT);
     }
 
     Path hosts() {
-        return folder.resolve(HOSTS);
+        return directory.resolve(HOSTS);
     }
 
     Path keys(String prefix) {
-        return folder.resolve(UUID.nameUUIDFromBytes(prefix.getBytes(StandardCharsets.UTF_8)) + KEYS);
+        return directory.resolve(UUID.nameUUIDFromBytes(prefix.getBytes(StandardCharsets.UTF_8)) + KEYS);
     }
 
-    /** Copies the files to another folder, for a program that must not change these. Unreadable files are skipped. */
+    /** Copies the files to another directory, for a read-only command. Unreadable files are skipped. */
     public RegistryCacheFiles duplicate(Path other) throws IOException {
-        if (Files.isReadable(folder)) {
+        if (Files.isReadable(directory)) {
             for (Path file : complete()) {
                 Files.copy(file, other.resolve(file.getFileName()));
             }
@@ -47,7 +47,7 @@ public record RegistryCacheFiles(Path folder) {
 
     /** Returns the complete files, without those that are being written. */
     private List<Path> complete() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(Files::isReadable)
                     .filter(file -> Stream.of(SERVICES, KEPT, HOSTS, KEYS)
                             .anyMatch(end -> file.toString().endsWith(end)))

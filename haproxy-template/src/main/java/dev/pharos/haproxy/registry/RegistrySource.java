@@ -29,7 +29,7 @@ public interface RegistrySource {
     /** Reports that the configuration from this snapshot is active. May be called again with the same snapshot. */
     default void onApplied(RegistrySnapshot snapshot) {}
 
-    /** Returns a source without data, for programs that don't need any. */
+    /** Returns a source without data, for commands that don't need any. */
     static RegistrySource none() {
         return new RegistrySource() {
             @Override

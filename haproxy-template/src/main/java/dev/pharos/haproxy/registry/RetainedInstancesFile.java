@@ -94,7 +94,7 @@ final class RetainedInstancesFile {
                     List<String> ids = retained.instances().stream()
                             .map(ServiceInstance::id)
                             .toList();
-                    LOG.log(System.Logger.Level.WARNING, "{0}: lost by the registry, but kept: {1}", name, ids);
+                    LOG.log(System.Logger.Level.WARNING, "{0}: keeping lost instances: {1}", name, ids);
                 }
             });
             save(now);

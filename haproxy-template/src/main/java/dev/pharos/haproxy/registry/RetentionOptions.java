@@ -26,7 +26,7 @@ public record RetentionOptions(int minimum, BelowMinimum belowMinimum, Duration 
 
     public RetentionOptions {
         if (minimum < 0 || timeout.isNegative()) {
-            throw new IllegalArgumentException("neither a minimum nor a patience is negative");
+            throw new IllegalArgumentException("--minimum and the retention timeout must not be negative");
         }
     }
 }

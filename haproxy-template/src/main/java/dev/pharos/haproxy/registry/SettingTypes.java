@@ -36,7 +36,7 @@ public final class SettingTypes {
     private static final String HTTP_BALANCE = "uri( whole| path-only| (len|depth) [1-9]\\d{0,3}){0,4}"
             + "|url_param [\\w.-]+( check_post)?|hdr\\([\\w-]+\\)( use_domain_only)?";
 
-    /** Without {@code static-rr}: for many servers, HAProxy stands still while it computes the table of that one. */
+    /** Without {@code static-rr}: with many servers, HAProxy stalls while it computes that algorithm's table. */
     private static final String BALANCE =
             "roundrobin|leastconn|first|source|random(\\([1-9]\\))?|rdp-cookie(\\([\\w-]+\\))?";
 
@@ -106,7 +106,7 @@ public final class SettingTypes {
                             .findFirst()
                             .orElse(all.get(all.size() - 1));
                     onIgnored.accept(
-                            "some items of the setting %s are ignored, such as %s: there may be %d, and they must be %s"
+                            "some items of the setting %s are ignored, such as %s: the limit is %d, and they must be %s"
                                     .formatted(name, quote(example), MAX_ITEMS, type.description()));
                 }
             } else if (type.accepts(value)) {
@@ -121,8 +121,8 @@ public final class SettingTypes {
     /** Doesn't show the values of raw and unknown settings, which may have passwords. */
     private static String explain(String service, Type type, String value) {
         if (type.equals(RAW)) {
-            return "it needs --allow-raw-settings " + service
-                    + ", which lets whoever writes these settings run commands on the machine of the proxy";
+            return "it requires --allow-raw-settings " + service
+                    + ", which lets any user who can write these settings run commands on the proxy's machine";
         }
         return "it must be " + type.description() + (type.equals(WORD) ? "" : ", not " + quote(value));
     }
@@ -138,7 +138,7 @@ public final class SettingTypes {
         return SEPARATOR.splitAsStream(value).filter(item -> !item.isEmpty()).toList();
     }
 
-    /** Returns whether a text is one short word, without any character that quotes, expands or ends something. */
+    /** Returns whether a string is one short word, without any character that quotes, expands or ends something. */
     public static boolean isWord(String text) {
         return !text.isEmpty()
                 && text.length() <= MAX_CHARS
@@ -160,7 +160,7 @@ public final class SettingTypes {
     }
 
     private static Type duration(long minMillis) {
-        return new Type("a time from " + minMillis + "ms to 24d, such as 30s", text -> {
+        return new Type("a duration from " + minMillis + "ms to 24d, such as 30s", text -> {
             Matcher parts = DURATION.matcher(text);
             long millis =
                     parts.matches() ? Long.parseLong(parts.group(1)) * MILLIS.getOrDefault(parts.group(2), 1L) : -1;

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 
 /**
  * The check between the registry and all templates. Services write the registry, so nothing in it is trusted: settings
- * must have their {@link SettingTypes type}, hosts must be IP addresses, other texts of a service must be single words,
- * and a plain key is one line. The rest is left out.
+ * must have their {@link SettingTypes type}, hosts must be IP addresses, other strings of a service must be single
+ * words, and a plain key is one line. The rest is left out.
  *
  * @param rawServices the services whose settings the operator trusts, and that aren't checked
  * @param rawKeyPrefixes the same for plain keys
@@ -50,12 +50,13 @@ public record InputFilter(Set<String> rawServices, List<String> rawKeyPrefixes) 
             } else {
                 rejections.add(
                         name,
-                        "it is left out: its name must be one word of up to " + MAX_SERVICE_CHARS + " characters");
+                        "the service is omitted: its name must be one word of up to " + MAX_SERVICE_CHARS
+                                + " characters");
             }
         });
-        SortedMap<String, NavigableMap<String, PlainKey>> folders = new TreeMap<>();
-        snapshot.folders().forEach((prefix, keys) -> folders.put(prefix, check(keys)));
-        return new RegistrySnapshot(snapshot.revision(), services, folders, snapshot.claims());
+        SortedMap<String, NavigableMap<String, PlainKey>> prefixes = new TreeMap<>();
+        snapshot.prefixes().forEach((prefix, keys) -> prefixes.put(prefix, check(keys)));
+        return new RegistrySnapshot(snapshot.revision(), services, prefixes, snapshot.claims());
     }
 
     private ServiceSnapshot check(String name, ServiceSnapshot service, Consumer<String> onIgnored) {
@@ -66,9 +67,9 @@ public record InputFilter(Set<String> rawServices, List<String> rawKeyPrefixes) 
         for (ServiceInstance instance : service.instances()) {
             Optional<String> flaw = count < MAX_INSTANCES
                     ? flaw(instance)
-                    : Optional.of("a service may have " + MAX_INSTANCES + " instances");
+                    : Optional.of("a service is limited to " + MAX_INSTANCES + " instances");
             if (flaw.isPresent()) {
-                onIgnored.accept("the instance " + Rejections.show(instance.id()) + " is left out: " + flaw.get());
+                onIgnored.accept("the instance " + Rejections.show(instance.id()) + " is omitted: " + flaw.get());
                 checked = checked.without(instance.id());
             } else {
                 count++;
@@ -81,10 +82,10 @@ public record InputFilter(Set<String> rawServices, List<String> rawKeyPrefixes) 
 
     private static Optional<String> flaw(ServiceInstance instance) {
         if (HostResolver.parseAddress(instance.host()).isEmpty()) {
-            return Optional.of("its host is neither an IP address nor a name that has one");
+            return Optional.of("its host is neither an IP address nor a resolvable name");
         }
         if (SafeNames.of(instance.id()).length() > MAX_INSTANCE_CHARS) {
-            return Optional.of("its id is too long");
+            return Optional.of("its ID is too long");
         }
         return instance.ports().keySet().stream().allMatch(SettingTypes::isWord)
                 ? Optional.empty()

@@ -99,7 +99,7 @@ final class PortConflicts {
             if (ambiguity.isEmpty() && bind.isSameAs(other) && isAmbiguous(bind, other)) {
                 ambiguity = Optional.of(bind.section().label() + " binds " + bind.address() + ", and so does "
                         + other.section().label()
-                        + ": each would get some of the connections. Give one of them another address");
+                        + "; connections would be split between them, so change one of the addresses");
             }
         }
         taken.add(bind);
@@ -114,10 +114,10 @@ final class PortConflicts {
     private void checkBinds(String service) {
         for (Bind bind : wanted.getOrDefault(service, List.of())) {
             obstacle(bind)
-                    .ifPresent(reason -> rejected.putIfAbsent(
-                            service, "it does not get its port %s: %s".formatted(bind.address(), reason)));
+                    .ifPresent(reason ->
+                            rejected.putIfAbsent(service, "cannot use port %s: %s".formatted(bind.address(), reason)));
         }
-        // Also if it has to wait: a later service would lose the port as soon as this one gets it.
+        // Reserve the port even if it is unavailable now, or a later service would get it and then lose it again.
         taken.addAll(wanted.getOrDefault(service, List.of()));
     }
 
@@ -129,7 +129,7 @@ final class PortConflicts {
         return outside.or(() -> taken.stream()
                 .filter(other -> other.firstPort() <= bind.lastPort() && bind.firstPort() <= other.lastPort())
                 .filter(other -> !areApart(bind, other))
-                .map(other -> other.section().label() + " had " + other.address() + " first")
+                .map(other -> other.section().label() + " claimed " + other.address() + " first")
                 .findFirst());
     }
 

@@ -59,7 +59,7 @@ final class RegistryFunctions {
         return taken;
     }
 
-    /** Returns the services that don't get everything they ask for, with the reasons. */
+    /** Returns the services that are denied some of their routes, with the reasons. */
     SortedMap<String, String> rejected() {
         return rejected;
     }
@@ -80,7 +80,7 @@ final class RegistryFunctions {
                 .toList();
     }
 
-    /** Returns a setting of a service, or the default from the template, or an empty text. */
+    /** Returns a setting of a service, or the default from the template, or an empty string. */
     String setting(TemplateArguments given) {
         ServiceSnapshot service = snapshot.members(given.text("service"));
         return service.settings()
@@ -106,7 +106,7 @@ final class RegistryFunctions {
                 TemplateModel.ofInstances(service, snapshot.members(service), any -> true);
         int step = given.number("step", 10);
         if (step < 1) {
-            throw new IllegalArgumentException("places grow by one at least, not by " + step);
+            throw new IllegalArgumentException("the step of slots() must be at least 1, not " + step);
         }
         int places = (instances.size() / step + 1) * step;
         Map<Integer, Map<String, Object>> slots = new TreeMap<>();
@@ -142,7 +142,7 @@ final class RegistryFunctions {
         Template asking = Objects.requireNonNull(current);
         Template companion = asking.beside(given.text("template"));
         if (companion.target().equals(asking.target())) {
-            throw new IllegalArgumentException("it would be written over " + asking.target());
+            throw new IllegalArgumentException("renderFile would overwrite " + asking.target());
         }
         companions.add(companion);
         return companion.target().toString();
@@ -158,12 +158,12 @@ final class RegistryFunctions {
     }
 
     /**
-     * Returns the value of a key. If the snapshot doesn't cover the key, it returns an empty text, and the template is
-     * rendered again later.
+     * Returns the value of a key. If the snapshot doesn't cover the key, it returns an empty string, and the template
+     * is rendered again later.
      */
     private Optional<String> find(String name) {
-        String folder = name.substring(0, name.lastIndexOf('/') + 1);
-        String prefix = folder.isEmpty() ? name : folder;
+        String parent = name.substring(0, name.lastIndexOf('/') + 1);
+        String prefix = parent.isEmpty() ? name : parent;
         Optional<SortedMap<String, PlainKey>> keys = snapshot.keysWithPrefix(prefix);
         if (keys.isEmpty()) {
             wanted.add(prefix);
@@ -192,14 +192,15 @@ final class RegistryFunctions {
         String name = given.text("name");
         return Optional.ofNullable(environment.get(name))
                 .or(() -> given.optional("otherwise"))
-                .orElseThrow(() -> new IllegalArgumentException("the environment has no \"" + name + "\""));
+                .orElseThrow(
+                        () -> new IllegalArgumentException("the environment variable \"" + name + "\" is not set"));
     }
 
     String file(TemplateArguments given) {
         try {
             return files.read(Path.of(given.text("path")).toAbsolutePath());
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot be read: " + failure, failure);
+            throw new UncheckedIOException("cannot read the file: " + failure, failure);
         }
     }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Collects what services don't get, and why. No service can make the result long or add lines. Not thread-safe. */
+/** Collects what each service is denied, and why. Reasons are limited to one short line. Not thread-safe. */
 public final class Rejections {
     private static final int MAX_CHARS = 1000;
     private static final int MAX_NAME_CHARS = 100;

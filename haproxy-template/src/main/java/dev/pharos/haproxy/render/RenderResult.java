@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param files the files in the order of the templates, followed by those from {@code renderFile}; empty while keys are
  *     missing
  * @param wanted the prefixes of keys that the templates read, but that the snapshot doesn't cover
- * @param rejected for each service that doesn't get everything, what it asked for and why it doesn't get it
+ * @param rejected by service, what was denied to the service and why
  * @param ambiguity describes two sections of HAProxy's configuration that bind the same address; if present, the files
  *     must not be used
  */
@@ -39,11 +39,11 @@ public record RenderResult(
     }
 
     /** Validates the files. Two sections with the same address are rejected here, because HAProxy accepts them. */
-    public CommandResult judge(ConfigValidator validator) throws IOException, InterruptedException {
+    public CommandResult validate(ConfigValidator validator) throws IOException, InterruptedException {
         return ambiguity.isPresent() ? new CommandResult(false, ambiguity.get()) : validator.validate(files);
     }
 
-    /** Returns a copy with further refusals, and with the result of the search for port conflicts. */
+    /** Returns a copy with further rejections, and with the result of the search for port conflicts. */
     RenderResult with(Rejections more, Optional<String> ambiguous) {
         return new RenderResult(files, wanted, more.addAll(rejected).toMap(), ambiguous);
     }

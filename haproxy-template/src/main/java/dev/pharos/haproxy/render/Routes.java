@@ -107,7 +107,7 @@ final class Routes {
     }
 
     private void reject(String service, String prefix, String holder) {
-        rejected.add(service, "it does not get requests for %s: %s had that first".formatted(prefix, holder));
+        rejected.add(service, "cannot receive requests for %s: %s claimed them first".formatted(prefix, holder));
     }
 
     /**

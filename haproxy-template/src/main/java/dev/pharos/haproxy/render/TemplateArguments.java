@@ -16,7 +16,8 @@ record TemplateArguments(@Nullable Object input, Map<String, @Nullable Object> g
     }
 
     String text(String name) {
-        return optional(name).orElseThrow(() -> new IllegalArgumentException("\"" + name + "\" is not given"));
+        return optional(name)
+                .orElseThrow(() -> new IllegalArgumentException("the argument \"" + name + "\" is missing"));
     }
 
     int number(String name, int otherwise) {

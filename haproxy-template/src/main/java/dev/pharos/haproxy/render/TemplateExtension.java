@@ -129,8 +129,8 @@ final class TemplateExtension extends AbstractExtension {
 
     /**
      * Creates HAProxy's {@code tcp-check} lines for gRPC's health check ({@code grpc.health.v1.Health/Check}), because
-     * HAProxy has no gRPC client. The check sends one HTTP/2 call as bytes, and expects the answer SERVING. The headers
-     * are HPACK literals (RFC 7541, 6.2.2).
+     * HAProxy has no gRPC client. The check sends one HTTP/2 call as bytes, and expects the response SERVING. The
+     * headers are HPACK literals (RFC 7541, 6.2.2).
      */
     private static final class GrpcTcpCheck {
         private static final int DATA = 0;
@@ -220,7 +220,8 @@ final class TemplateExtension extends AbstractExtension {
         private void text(String text) {
             byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
             if (encoded.length > 126) {
-                throw new IllegalArgumentException("too long for a health check: " + text);
+                throw new IllegalArgumentException(
+                        "the name of the gRPC service is too long for a health check: " + text);
             }
             bytes.write(encoded.length);
             bytes.writeBytes(encoded);
@@ -241,7 +242,7 @@ final class TemplateExtension extends AbstractExtension {
             if (input instanceof Collection<?> items) {
                 return new ArrayList<>(items);
             }
-            throw new IllegalArgumentException("this is no list: " + input);
+            throw new IllegalArgumentException("this filter requires a list, but got: " + input);
         }
 
         /** Sorts a list: numbers by value, everything else as text. */
@@ -290,7 +291,7 @@ final class TemplateExtension extends AbstractExtension {
             return result;
         }
 
-        /** Returns the value at a path; an empty text if there is none. */
+        /** Returns the value at a path; an empty string if there is none. */
         private static Object property(Object item, Optional<String> path) {
             Object value = item;
             for (String name : path.map(text -> text.split("\\.")).orElse(new String[0])) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Loads templates and the files that they read, and detects changes of those files. */
 final class TemplateLoader implements Loader<String> {
-    private static final String FOLDER = "/dev/pharos/haproxy/templates/";
+    private static final String RESOURCE_DIRECTORY = "/dev/pharos/haproxy/templates/";
 
     /** The attributes of the files when they were read; null for missing files. */
     private final Map<Path, @Nullable Stamp> read = new HashMap<>();
@@ -77,21 +77,21 @@ final class TemplateLoader implements Loader<String> {
     @Override
     public Reader getReader(String name) {
         try {
-            String text = name.startsWith(Template.SHIPPED) ? shipped(name) : read(Path.of(name));
+            String text = name.startsWith(Template.BUILT_IN) ? shipped(name) : read(Path.of(name));
             texts.put(name, text);
             return new StringReader(TagLineTrimmer.prepare(text));
         } catch (NoSuchFileException missing) {
-            throw new LoaderException(missing, "there is no such file; --template names it");
+            throw new LoaderException(missing, "the template " + name + " does not exist; check --template");
         } catch (IOException failure) {
             throw new LoaderException(failure, "the template " + name + " cannot be read: " + failure);
         }
     }
 
     private static String shipped(String name) throws IOException {
-        String file = FOLDER + name.substring(Template.SHIPPED.length());
+        String file = RESOURCE_DIRECTORY + name.substring(Template.BUILT_IN.length());
         try (InputStream in = TemplateLoader.class.getResourceAsStream(file)) {
             if (in == null) {
-                throw new IOException("no such template comes with this program");
+                throw new IOException("there is no built-in template with this name");
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
@@ -100,11 +100,11 @@ final class TemplateLoader implements Loader<String> {
     /** The path of an included template is relative to the template that includes it. */
     @Override
     public String resolveRelativePath(String name, String from) {
-        if (name.startsWith(Template.SHIPPED)) {
+        if (name.startsWith(Template.BUILT_IN)) {
             return name;
         }
-        return from.startsWith(Template.SHIPPED)
-                ? Template.SHIPPED + name
+        return from.startsWith(Template.BUILT_IN)
+                ? Template.BUILT_IN + name
                 : Path.of(from).resolveSibling(name).normalize().toString();
     }
 
@@ -115,23 +115,24 @@ final class TemplateLoader implements Loader<String> {
 
     @Override
     public boolean resourceExists(String name) {
-        return name.startsWith(Template.SHIPPED)
-                ? TemplateLoader.class.getResource(FOLDER + name.substring(Template.SHIPPED.length())) != null
+        return name.startsWith(Template.BUILT_IN)
+                ? TemplateLoader.class.getResource(RESOURCE_DIRECTORY + name.substring(Template.BUILT_IN.length()))
+                        != null
                 : Files.exists(Path.of(name));
     }
 
     @Override
     public void setCharset(String charset) {
-        throw new UnsupportedOperationException("templates are UTF-8");
+        throw new UnsupportedOperationException("templates are always UTF-8");
     }
 
     @Override
     public void setPrefix(String prefix) {
-        throw new UnsupportedOperationException("templates have their full names");
+        throw new UnsupportedOperationException("templates are always loaded by their full names");
     }
 
     @Override
     public void setSuffix(String suffix) {
-        throw new UnsupportedOperationException("templates have their full names");
+        throw new UnsupportedOperationException("templates are always loaded by their full names");
     }
 }

@@ -28,9 +28,9 @@ import java.util.regex.Pattern;
  * Renders configuration files from templates and a {@link RegistrySnapshot}.
  *
  * <p><b>Guarantee.</b> The same snapshot, files and environment have the same result. An unknown name in a template is
- * an error, and never an empty text. Templates only see what has passed the {@link InputFilter}.
+ * an error, and never an empty string. Templates only see what has passed the {@link InputFilter}.
  *
- * <p><b>Limit.</b> Templates are code: their authors can read every file that this program can read.
+ * <p><b>Limit.</b> Templates are code: their authors can read every file that this process can read.
  *
  * <p>Not thread-safe.
  */
@@ -102,7 +102,7 @@ public final class TemplateRenderer {
         RenderResult renderResult = renderAll(snapshot);
         RegistrySnapshot left = snapshot;
         SortedMap<String, String> rejected = new TreeMap<>();
-        // This ends, because each iteration takes the port from at least one service that still had one.
+        // This terminates, because each iteration takes the port from at least one service that still had one.
         while (renderResult.isComplete()) {
             String config = renderResult.files().get(0).text();
             PortConflicts conflicts = PortConflicts.find(config, left, unavailable);
@@ -130,7 +130,7 @@ public final class TemplateRenderer {
                 }
             }
         } catch (TemplateException error) {
-            // Missing keys were replaced by empty texts, which may have caused the error.
+            // Missing keys were replaced by empty strings, which may have caused the error.
             if (functions.wanted().isEmpty()) {
                 throw error;
             }
@@ -154,7 +154,7 @@ public final class TemplateRenderer {
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         } catch (RuntimeException | StackOverflowError bug) {
-            throw new TemplateException(template.name(), 0, 1, "the template engine fails: " + bug, "");
+            throw new TemplateException(template.name(), 0, 1, "the template engine failed: " + bug, "");
         }
         return TagLineTrimmer.finish(text.toString());
     }
@@ -180,10 +180,10 @@ public final class TemplateRenderer {
 
     private static String describeFailure(PebbleException failure) {
         if (failure instanceof RootAttributeNotFoundException unknown) {
-            return "nothing is called \"" + unknown.getAttributeName() + "\" here";
+            return "unknown variable \"" + unknown.getAttributeName() + "\"";
         }
         if (failure instanceof AttributeNotFoundException unknown) {
-            return "there is no \"" + unknown.getAttributeName() + "\" in it";
+            return "unknown attribute \"" + unknown.getAttributeName() + "\"";
         }
         return failure.getPebbleMessage();
     }

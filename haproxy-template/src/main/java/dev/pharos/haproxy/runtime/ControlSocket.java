@@ -35,7 +35,7 @@ public final class ControlSocket {
     /**
      * How long to retry a master that doesn't respond: during a reload it restarts itself and reads its configuration.
      */
-    private static final Duration ABSENCE_OF_MASTER = Duration.ofSeconds(2);
+    private static final Duration MASTER_RETRY_TIME = Duration.ofSeconds(2);
 
     /** Nothing was executed, so the request can be repeated. */
     private static final class NotReachableException extends IOException {
@@ -48,12 +48,12 @@ public final class ControlSocket {
 
     private final String name;
     private final SocketAddress address;
-    private final Duration absence;
+    private final Duration retryTime;
 
-    private ControlSocket(String name, Duration absence) {
+    private ControlSocket(String name, Duration retryTime) {
         this.name = name;
         this.address = parseAddress(name);
-        this.absence = absence;
+        this.retryTime = retryTime;
     }
 
     /** Creates a client for a worker's socket, which {@code stats socket} configures. Doesn't connect yet. */
@@ -63,7 +63,7 @@ public final class ControlSocket {
 
     /** Creates a client for the master's socket, the value of HAProxy's option {@code -S}. Doesn't connect yet. */
     public static ControlSocket ofMaster(String address) {
-        return new ControlSocket(address, ABSENCE_OF_MASTER);
+        return new ControlSocket(address, MASTER_RETRY_TIME);
     }
 
     /** Returns whether the socket accepts connections now. */
@@ -81,7 +81,7 @@ public final class ControlSocket {
      * @throws IOException if nothing listens at the address, or the response isn't complete before the timeout
      */
     public String ask(String line, Duration timeout) throws IOException {
-        long deadline = System.nanoTime() + absence.toNanos();
+        long deadline = System.nanoTime() + retryTime.toNanos();
         while (true) {
             try {
                 return askOnce(line, timeout);
@@ -110,7 +110,7 @@ public final class ControlSocket {
             channel.register(selector, SelectionKey.OP_READ);
             String answer = read(channel, selector, deadline);
             if (NO_WORKER.matcher(answer).find()) {
-                throw new NotReachableException("the master at " + name + " has no worker");
+                throw new NotReachableException("the HAProxy master at " + name + " has no worker");
             }
             return answer;
         }
@@ -128,7 +128,7 @@ public final class ControlSocket {
             return channel;
         } catch (IOException failure) {
             channel.close();
-            throw new NotReachableException("no answer from " + name + ": " + failure.getMessage());
+            throw new NotReachableException("cannot connect to " + name + ": " + failure.getMessage());
         }
     }
 
@@ -149,7 +149,7 @@ public final class ControlSocket {
     private void await(Selector selector, long deadline) throws IOException {
         long millis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
         if (millis <= 0 || selector.select(millis) == 0) {
-            throw new SocketTimeoutException(name + " did not answer in time");
+            throw new SocketTimeoutException(name + " did not respond in time");
         }
         selector.selectedKeys().clear();
     }

@@ -36,7 +36,7 @@ record HaproxyVersion(String version, Set<String> serverWords) {
     /**
      * Queries a running HAProxy.
      *
-     * @throws IOException if it doesn't answer
+     * @throws IOException if it doesn't respond
      */
     static HaproxyVersion of(HaproxyWorker worker) throws IOException {
         List<String> answers = worker.ask(QUESTIONS);
@@ -44,14 +44,14 @@ record HaproxyVersion(String version, Set<String> serverWords) {
         return new HaproxyVersion(find(VERSION, answers.get(0)), takesServers ? serverWords(answers.get(2)) : Set.of());
     }
 
-    /** @param help the answer to {@code add server help}, which 2.6 rejects as an error */
+    /** @param help the response to {@code add server help}, which 2.6 rejects as an error */
     private static Set<String> serverWords(String help) {
         return help.startsWith("List of keywords supported for dynamic server")
                 ? help.lines().skip(1).map(String::strip).collect(Collectors.toUnmodifiableSet())
                 : OF_2_6;
     }
 
-    /** Returns the process id in an answer to {@code show info}. */
+    /** Returns the process id in a response to {@code show info}. */
     static long process(String info) throws IOException {
         return Long.parseLong(find(PROCESS, info));
     }
@@ -59,8 +59,8 @@ record HaproxyVersion(String version, Set<String> serverWords) {
     private static String find(Pattern pattern, String info) throws IOException {
         Matcher matcher = pattern.matcher(info);
         if (!matcher.find()) {
-            throw new IOException(
-                    "HAProxy answered '" + info.lines().findFirst().orElse("") + "' to `show info`");
+            throw new IOException("unexpected response from HAProxy to `show info`: '"
+                    + info.lines().findFirst().orElse("") + "'");
         }
         return matcher.group(1);
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * The current worker process of HAProxy, reached through its own socket or through the master's. Thread-safe; calls
- * block until HAProxy has answered.
+ * block until HAProxy has responded.
  */
 public final class HaproxyWorker {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -35,9 +35,9 @@ public final class HaproxyWorker {
     }
 
     /**
-     * Executes commands in this order, and returns their answers.
+     * Executes commands in this order, and returns their responses.
      *
-     * @throws IOException if HAProxy doesn't answer; some of the commands may have been executed
+     * @throws IOException if HAProxy doesn't respond; some of the commands may have been executed
      */
     public List<String> ask(List<RuntimeCommand> commands) throws IOException {
         List<String> answers = new ArrayList<>(commands.size());
@@ -57,7 +57,7 @@ public final class HaproxyWorker {
         return answers;
     }
 
-    /** Executes one command, and returns its answer. */
+    /** Executes one command, and returns its response. */
     String ask(String command) throws IOException {
         return send(List.of(prefix + command)).get(0);
     }
@@ -65,7 +65,7 @@ public final class HaproxyWorker {
     private List<String> send(List<String> line) throws IOException {
         List<String> answers = split(socket.ask(String.join(";", line), TIMEOUT));
         if (answers.size() != line.size()) {
-            throw new IOException(socket + " gave " + answers.size() + " answers to " + line.size() + " commands");
+            throw new IOException(socket + " sent " + answers.size() + " responses to " + line.size() + " commands");
         }
         return answers;
     }
@@ -73,7 +73,7 @@ public final class HaproxyWorker {
     /**
      * Executes commands in this order, and returns the first error. Later commands are executed even after an error.
      *
-     * @throws IOException if HAProxy doesn't answer; some of the commands may have been executed
+     * @throws IOException if HAProxy doesn't respond; some of the commands may have been executed
      */
     Optional<String> execute(List<RuntimeCommand> commands) throws IOException {
         List<String> answers = ask(commands);
@@ -91,7 +91,7 @@ public final class HaproxyWorker {
         return "HAProxy at " + socket;
     }
 
-    /** Splits the response to a line with several commands. Each answer ends with an empty line, and contains none. */
+    /** Splits the output of several commands. Each response ends with an empty line, and contains none. */
     private static List<String> split(String text) {
         List<String> answers = new ArrayList<>();
         int start = 0;

@@ -19,14 +19,14 @@ public record ProcessList(long master, int reloads, int failed, List<Long> worke
     private static final Pattern WORKER = Pattern.compile("(?m)^([0-9]+) +worker ");
 
     /**
-     * Parses an answer.
+     * Parses a response.
      *
-     * @throws IOException if it isn't the answer of a master
+     * @throws IOException if it isn't the response of a master
      */
     public static ProcessList parse(String answer) throws IOException {
         Matcher master = MASTER.matcher(answer);
         if (!master.find()) {
-            throw new IOException("no master of HAProxy answered");
+            throw new IOException("the response to `show proc` lists no HAProxy master; check --master");
         }
         int old = answer.indexOf("# old workers");
         String current = old < 0 ? answer : answer.substring(0, old);

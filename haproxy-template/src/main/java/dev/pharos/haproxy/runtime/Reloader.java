@@ -36,13 +36,13 @@ public interface Reloader {
     }
 
     /**
-     * Reloads HAProxy through the master's socket. Up to 2.6 the master doesn't answer but restarts itself; newer
+     * Reloads HAProxy through the master's socket. Up to 2.6 the master doesn't respond but restarts itself; newer
      * versions answer when the reload has finished. Both count their reloads and failures, which shows when it has
      * finished and whether it succeeded.
      */
     record MasterReloader(ControlSocket master) implements Reloader {
         private static final String FAILED = "Success=0";
-        private static final Duration ANSWER = Duration.ofSeconds(5);
+        private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
         @Override
         public long reload(HaproxyWorker worker, Duration timeout) throws IOException, InterruptedException {
@@ -50,11 +50,11 @@ public interface Reloader {
             ProcessList before = listWhenUp(timer);
             String answer = askForReload(timeout);
             if (answer.contains(FAILED)) {
-                throw new IOException("HAProxy refused the configuration: " + alerts(answer));
+                throw new IOException("HAProxy rejected the configuration: " + alerts(answer));
             }
             ProcessList now = before;
             while (now.reloads() == before.reloads() || !isSettled(before, now)) {
-                timer.pause("the master of HAProxy did not reload within " + timeout);
+                timer.pause("the HAProxy master did not reload within " + timeout.toSeconds() + " seconds");
                 now = pollProcesses(now, timer);
             }
             return now.workers().get(0);
@@ -72,13 +72,13 @@ public interface Reloader {
             }
         }
 
-        /** A reload that somebody else has requested resets the connections of the master. */
+        /** A reload that another process has requested resets the connections of the master. */
         private ProcessList listWhenUp(PollTimer timer) throws IOException, InterruptedException {
             while (true) {
                 try {
                     return list();
                 } catch (SocketException reset) {
-                    timer.pause("the master of HAProxy keeps closing the connection: " + reset.getMessage());
+                    timer.pause("the HAProxy master keeps closing the connection: " + reset.getMessage());
                 }
             }
         }
@@ -95,7 +95,7 @@ public interface Reloader {
         private static boolean isSettled(ProcessList before, ProcessList now) throws IOException {
             if (now.failed() > 0) {
                 throw new IOException(
-                        "HAProxy refused the configuration and goes on with the old one; its log says why");
+                        "HAProxy rejected the configuration and continues with the previous one; see its log");
             }
             // After a failed reload, newer versions list the active process among the old workers.
             return !now.workers().isEmpty()
@@ -104,14 +104,14 @@ public interface Reloader {
         }
 
         private ProcessList list() throws IOException {
-            return ProcessList.parse(master.ask("show proc", ANSWER));
+            return ProcessList.parse(master.ask("show proc", RESPONSE_TIMEOUT));
         }
 
         private static String alerts(String answer) {
             return answer.lines()
                     .filter(line -> line.contains("[ALERT]"))
                     .findFirst()
-                    .orElse("its log says why");
+                    .orElse("see its log");
         }
     }
 
@@ -135,7 +135,7 @@ public interface Reloader {
                 } catch (IOException failure) {
                     timer.orThrow(failure);
                 }
-                timer.pause("no new process of HAProxy serves after " + timeout + "; its log says why");
+                timer.pause("no new HAProxy process started within " + timeout.toSeconds() + " seconds; see its log");
             }
         }
 
@@ -152,11 +152,11 @@ public interface Reloader {
                         .start();
                 if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                     process.destroyForcibly();
-                    throw new IOException(command + " did not end within " + timeout);
+                    throw new IOException(command + " timed out after " + timeout.toSeconds() + " seconds");
                 }
                 if (process.exitValue() != 0) {
                     String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8).strip();
-                    throw new IOException(command + " failed with " + process.exitValue() + ": " + text);
+                    throw new IOException(command + " failed with exit code " + process.exitValue() + ": " + text);
                 }
             } finally {
                 Files.deleteIfExists(output);

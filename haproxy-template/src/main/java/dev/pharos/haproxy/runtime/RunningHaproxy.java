@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * drain time to end. If HAProxy rejects a configuration, the old process continues.
  *
  * <p><b>Limits.</b> Only the address, state and weight of servers are verified, because HAProxy reports nothing else.
- * If another program reloads HAProxy at the same time, changes by commands may be lost; {@link #drift} detects that.
+ * If another process reloads HAProxy at the same time, changes by commands may be lost; {@link #drift} detects that.
  *
  * <pre>
  *   only servers differ --commands--&gt; accepted and verified? --yes--&gt; done
@@ -132,7 +132,7 @@ public final class RunningHaproxy implements SyncTarget {
     }
 
     /**
-     * Applies a plan, and verifies the result. Blocks until HAProxy has answered or a timeout has passed.
+     * Applies a plan, and verifies the result. Blocks until HAProxy has responded or a timeout has passed.
      *
      * @param plan a plan whose wanted text is already in HAProxy's configuration file, because a reload reads it
      */
@@ -147,8 +147,8 @@ public final class RunningHaproxy implements SyncTarget {
             return new ApplyResult(Method.COMMANDS, plan.steps().size(), reasons, List.of(), since(start));
         }
         try {
-            List<String> troubles = reload(HaproxyConfig.of(plan.wanted()));
-            return new ApplyResult(Method.RELOADED, 0, reasons, troubles, since(start));
+            List<String> problems = reload(HaproxyConfig.of(plan.wanted()));
+            return new ApplyResult(Method.RELOADED, 0, reasons, problems, since(start));
         } catch (IOException rejected) {
             return new ApplyResult(Method.FAILED, 0, reasons, List.of(reason(rejected)), since(start));
         }
@@ -176,7 +176,7 @@ public final class RunningHaproxy implements SyncTarget {
      * Executes the updates and verifies them. Returns why HAProxy has to reload instead; empty if everything
      * succeeded.
      *
-     * @throws IOException if HAProxy doesn't answer
+     * @throws IOException if HAProxy doesn't respond
      */
     @GuardedBy("this")
     private Optional<String> executeSteps(List<ServerUpdate> steps) throws IOException {
@@ -259,7 +259,7 @@ public final class RunningHaproxy implements SyncTarget {
             if (HaproxyVersion.process(answers.get(0)) == process) {
                 return ServerState.parseAll(answers.get(1));
             }
-            handOver.pause("the new process of HAProxy takes no commands");
+            handOver.pause("the new HAProxy process does not accept commands");
         }
     }
 
@@ -273,7 +273,8 @@ public final class RunningHaproxy implements SyncTarget {
         } catch (IOException unwritten) {
             LOG.log(
                     Level.WARNING,
-                    "HAProxy reloads without knowing which servers are dead: {0}",
+                    "cannot save the server states, so failed servers get requests after the reload until their"
+                            + " first check: {0}",
                     unwritten.getMessage());
         }
     }
@@ -282,10 +283,7 @@ public final class RunningHaproxy implements SyncTarget {
         try {
             file.clear();
         } catch (IOException unwritten) {
-            LOG.log(
-                    Level.WARNING,
-                    "the file of server states is out of date and stays so: {0}",
-                    unwritten.getMessage());
+            LOG.log(Level.WARNING, "cannot clear the outdated server state file: {0}", unwritten.getMessage());
         }
     }
 
@@ -356,9 +354,9 @@ public final class RunningHaproxy implements SyncTarget {
      *
      * @param steps the number of servers that were changed by successful commands
      * @param reasons why HAProxy reloaded or had to; empty if no reload was necessary
-     * @param troubles what differs from the wanted configuration afterwards; empty if nothing does
+     * @param problems what differs from the wanted configuration afterwards; empty if nothing does
      */
-    public record ApplyResult(Method method, int steps, List<String> reasons, List<String> troubles, Duration took) {
+    public record ApplyResult(Method method, int steps, List<String> reasons, List<String> problems, Duration took) {
         /** How HAProxy was updated. */
         public enum Method {
             NOTHING,
@@ -373,12 +371,12 @@ public final class RunningHaproxy implements SyncTarget {
 
         public ApplyResult {
             reasons = List.copyOf(reasons);
-            troubles = List.copyOf(troubles);
+            problems = List.copyOf(problems);
         }
 
         /** Returns whether the running HAProxy matches the configuration. */
-        public boolean isAsWanted() {
-            return troubles.isEmpty();
+        public boolean isInSync() {
+            return problems.isEmpty();
         }
     }
 
@@ -457,7 +455,7 @@ public final class RunningHaproxy implements SyncTarget {
             if (answer.contains("Server deleted") || answer.contains("No such server")) {
                 draining.remove(server.name);
             } else if (server.isOlderThan(drainNanos + TIMEOUT_AFTER_CUT_NANOS, now)) {
-                LOG.log(Level.WARNING, "{0} stays in maintenance until the next reload: {1}", server.name, answer);
+                LOG.log(Level.WARNING, "cannot delete {0} until the next reload: {1}", server.name, answer);
                 draining.remove(server.name);
             }
         }
@@ -541,7 +539,7 @@ public final class RunningHaproxy implements SyncTarget {
         Optional<String> surplus(String server) {
             return Optional.ofNullable(states.get(server))
                     .filter(state -> !state.isInMaintenance() && !server.startsWith("<"))
-                    .map(state -> server + " is there and should not be");
+                    .map(state -> server + " is active but not in the configuration");
         }
 
         Optional<String> difference(String name, ServerLine wanted) {
@@ -567,7 +565,7 @@ public final class RunningHaproxy implements SyncTarget {
             }
             return state.weight().equals(wanted.weight())
                     ? Optional.empty()
-                    : Optional.of(name + " has the weight " + state.weight() + " instead of " + wanted.weight());
+                    : Optional.of(name + " has weight " + state.weight() + " instead of " + wanted.weight());
         }
     }
 
@@ -583,7 +581,7 @@ public final class RunningHaproxy implements SyncTarget {
         static Optional<ServerStateFile> of(HaproxyConfig config) {
             Optional<Path> base = config.setting("global", "server-state-base").map(Path::of);
             return config.setting("global", "server-state-file")
-                    .map(name -> base.map(folder -> folder.resolve(name)).orElse(Path.of(name)))
+                    .map(name -> base.map(directory -> directory.resolve(name)).orElse(Path.of(name)))
                     .filter(Path::isAbsolute)
                     .map(ServerStateFile::new);
         }

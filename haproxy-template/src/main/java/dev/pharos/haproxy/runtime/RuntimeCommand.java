@@ -4,15 +4,15 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A command for HAProxy with the expected answer. HAProxy reports errors only as text, without a code, so the text is
+ * A command for HAProxy with the expected response. HAProxy reports errors only as text, without a code, so the text is
  * checked.
  */
 public record RuntimeCommand(String text, ExpectedResponse expected) {
-    /** The answer of HAProxy after success. */
+    /** The response of HAProxy after success. */
     enum ExpectedResponse {
-        /** Any answer; the caller checks it. */
+        /** Any response; the caller checks it. */
         ANY(""),
-        SILENCE("^$"),
+        EMPTY("^$"),
         REGISTERED("New server registered"),
         DELETED("Server deleted"),
         ADDRESSED("changed|no need to change");
@@ -28,13 +28,13 @@ public record RuntimeCommand(String text, ExpectedResponse expected) {
         return new RuntimeCommand(text, ExpectedResponse.ANY);
     }
 
-    /** Describes the error if this isn't the expected answer. */
+    /** Describes the error if this isn't the expected response. */
     Optional<String> fault(String answer) {
         if (expected.sign.matcher(answer).find()) {
             return Optional.empty();
         }
         String shown =
-                answer.isEmpty() ? "nothing" : "'" + answer.lines().findFirst().orElse("") + "'";
-        return Optional.of("HAProxy answered " + shown + " to `" + text + "`");
+                answer.isEmpty() ? "(empty)" : "'" + answer.lines().findFirst().orElse("") + "'";
+        return Optional.of("unexpected response from HAProxy to `" + text + "`: " + shown);
     }
 }

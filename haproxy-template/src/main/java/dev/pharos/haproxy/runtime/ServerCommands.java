@@ -24,7 +24,7 @@ final class ServerCommands {
 
     /** Takes a server out of service: it gets no new sessions, and the existing ones continue. */
     static RuntimeCommand maintenance(String server) {
-        return new RuntimeCommand("set server " + server + " state maint", ExpectedResponse.SILENCE);
+        return new RuntimeCommand("set server " + server + " state maint", ExpectedResponse.EMPTY);
     }
 
     static RuntimeCommand delete(String server) {
@@ -43,13 +43,13 @@ final class ServerCommands {
                         + String.join(" ", line.options().without(NEEDLESS)) + defaults(line.options()),
                 ExpectedResponse.REGISTERED);
         if (line.options().has("check")) {
-            add.addCommand("enable health " + server, ExpectedResponse.SILENCE);
+            add.addCommand("enable health " + server, ExpectedResponse.EMPTY);
         }
         if (line.options().has("agent-check")) {
-            add.addCommand("enable agent " + server, ExpectedResponse.SILENCE);
+            add.addCommand("enable agent " + server, ExpectedResponse.EMPTY);
         }
         if (!line.isDisabled()) {
-            add.addCommand("enable server " + server, ExpectedResponse.SILENCE);
+            add.addCommand("enable server " + server, ExpectedResponse.EMPTY);
         }
         return add.commands;
     }
@@ -81,7 +81,7 @@ final class ServerCommands {
         }
         String max = after.options().value("maxconn").orElse("0");
         if (!max.equals(before.options().value("maxconn").orElse("0"))) {
-            change.addCommand("set maxconn server " + server + " " + max, ExpectedResponse.SILENCE);
+            change.addCommand("set maxconn server " + server + " " + max, ExpectedResponse.EMPTY);
         }
         // A server with weight 0 in the configuration is drained, and stays so even if its weight changes.
         if (!after.isDisabled() && (before.isDisabled() || before.weight().equals("0"))) {
@@ -102,7 +102,7 @@ final class ServerCommands {
     }
 
     private void set(String what) {
-        addCommand("set server " + server + " " + what, ExpectedResponse.SILENCE);
+        addCommand("set server " + server + " " + what, ExpectedResponse.EMPTY);
     }
 
     private void addCommand(String text, ExpectedResponse expected) {

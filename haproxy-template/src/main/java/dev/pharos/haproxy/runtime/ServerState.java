@@ -23,14 +23,14 @@ record ServerState(Map<String, Integer> columns, List<String> fields) {
     static final String EMPTY_FILE = "1\n" + COLUMNS + "\n";
 
     /**
-     * Parses the answer to {@code show servers state}. Columns are found by name, because newer versions add some.
+     * Parses the response to {@code show servers state}. Columns are found by name, because newer versions add some.
      *
      * @throws IOException if it is something else, such as the error that a backend doesn't exist
      */
     static List<ServerState> parseAll(String answer) throws IOException {
         List<String> lines = answer.lines().toList();
         if (lines.size() < 2 || !lines.get(1).startsWith("# be_id")) {
-            throw new IOException("HAProxy told no server states, but '"
+            throw new IOException("unexpected response from HAProxy to `show servers state`: '"
                     + answer.lines().findFirst().orElse("") + "'");
         }
         Map<String, Integer> columns = new HashMap<>();

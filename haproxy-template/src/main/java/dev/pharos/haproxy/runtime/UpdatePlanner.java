@@ -63,24 +63,25 @@ record UpdatePlanner(Set<String> serverWords) {
             return changeObstacle(change, change.before().get(), change.after().get());
         }
         if (serverWords.isEmpty()) {
-            return Optional.of("this HAProxy cannot add or remove servers while it runs: " + change);
+            return Optional.of("this HAProxy cannot add or remove servers at runtime: " + change);
         }
         return change.after().flatMap(server -> additionObstacle(change, server));
     }
 
     private Optional<String> additionObstacle(ServerChange change, ServerLine server) {
         if (!change.backend().isOpen()) {
-            return Optional.of("backend " + change.backend().name() + " takes no server while it runs, because of `"
+            return Optional.of("backend " + change.backend().name() + " cannot add servers at runtime because of `"
                     + change.backend().balance() + "`");
         }
         if (!server.address().isLiteral()) {
-            return Optional.of(change.server() + " needs a name to be looked up: " + server.address());
+            return Optional.of(change.server() + " has an address that must be resolved: " + server.address());
         }
         Set<String> foreign = new TreeSet<>(server.options().words());
         foreign.removeAll(ServerCommands.NEEDLESS);
         foreign.removeAll(serverWords);
         if (!foreign.isEmpty()) {
-            return Optional.of(change.server() + " has what no server can get while HAProxy runs: " + foreign);
+            return Optional.of(change.server()
+                    + " has options that HAProxy does not support for servers added at runtime: " + foreign);
         }
         return unsupportedWord(change, ServerCommands.add(change.server(), server));
     }
@@ -90,16 +91,15 @@ record UpdatePlanner(Set<String> serverWords) {
         fixed.removeAll(CHANGEABLE);
         fixed.removeAll(POSTPONED);
         if (!fixed.isEmpty()) {
-            return Optional.of(change.server() + " differs in what cannot change while HAProxy runs: " + fixed);
+            return Optional.of(change.server() + " changes options that cannot be changed at runtime: " + fixed);
         }
         boolean moves = !before.address().equals(after.address());
         if (moves && !(before.address().isLiteral() && after.address().isLiteral())) {
             return Optional.of(change.server() + " moved from " + before.address() + " to " + after.address());
         }
         if (!before.weight().equals(after.weight()) && !change.backend().isOpen()) {
-            return Optional.of(
-                    "backend " + change.backend().name() + " takes no other weight while it runs, because of `"
-                            + change.backend().balance() + "`");
+            return Optional.of("backend " + change.backend().name() + " cannot change weights at runtime because of `"
+                    + change.backend().balance() + "`");
         }
         return unsupportedWord(change, ServerCommands.change(change.server(), before, after));
     }
@@ -109,7 +109,7 @@ record UpdatePlanner(Set<String> serverWords) {
                 .flatMap(command -> Pattern.compile(" ").splitAsStream(command.text()))
                 .filter(word -> !PLAIN.matcher(word).matches())
                 .findFirst()
-                .map(word -> change.server() + " has a word that only the configuration can hold: `" + word + "`");
+                .map(word -> change.server() + " has a value that cannot be used in a runtime command: `" + word + "`");
     }
 
     private static List<RuntimeCommand> commands(ServerChange change) {

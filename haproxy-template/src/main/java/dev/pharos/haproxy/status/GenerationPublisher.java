@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the generations and the status to the registry, where the web console shows them, and carries out the
- * rollbacks that it asks for. All keys end with this program's session:
+ * rollbacks that it asks for. All keys are deleted with the session of this process:
  *
  * <pre>
- *   pharos.haproxy/FOLDER/NAME/status          JSON: the current problem, conflicts, the pin, the list of generations
- *   pharos.haproxy/FOLDER/NAME/generations/7   JSON with the text of each file by its path, in gzip
- *   pharos.haproxy/FOLDER/NAME/request         "rollback 7" or "resume"; from others, deleted when it is done
+ *   pharos.haproxy/PREFIX/NAME/status          JSON: the current problem, conflicts, the pin, the list of generations
+ *   pharos.haproxy/PREFIX/NAME/generations/7   JSON with the text of each file by its path, in gzip
+ *   pharos.haproxy/PREFIX/NAME/request         "rollback 7" or "resume"; from others, deleted when it is done
  * </pre>
  *
  * <p>They are outside the registry's prefix, which every service may read and write.
@@ -73,10 +73,11 @@ public final class GenerationPublisher implements AutoCloseable {
     /**
      * Starts to wait for requests. Doesn't wait for the registry.
      *
-     * @param onChange called after a request has pinned or unpinned a generation, or the refusal has changed
+     * @param onChange called after a request has pinned or unpinned a generation, or the rejection has changed
      */
-    public GenerationPublisher(Client client, String folder, String name, StateDirectory state, Runnable onChange) {
-        this.prefix = "pharos.haproxy/" + folder + "/" + name + "/";
+    public GenerationPublisher(
+            Client client, String registryPrefix, String name, StateDirectory state, Runnable onChange) {
+        this.prefix = "pharos.haproxy/" + registryPrefix + "/" + name + "/";
         this.state = state;
         this.onChange = onChange;
         this.session = Session.openRecovering(client, TTL);
@@ -99,9 +100,9 @@ public final class GenerationPublisher implements AutoCloseable {
                     && state.generationStore().numbers().contains(Long.valueOf(rollback.group(1)))) {
                 state.pin(Long.parseLong(rollback.group(1)));
             } else {
-                throw new IOException("it must be 'resume', or 'rollback' with a generation that is still kept");
+                throw new IOException("expected 'resume', or 'rollback' with the number of a stored generation");
             }
-            LOG.log(System.Logger.Level.INFO, "carrying out the request from the registry: {0}", text);
+            LOG.log(System.Logger.Level.INFO, "executing the request from the registry: {0}", text);
         } catch (IOException rejected) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -135,7 +136,7 @@ public final class GenerationPublisher implements AutoCloseable {
                 .ifPresent(key -> session.client().dispatcher().serialExecutor().execute(key::close)));
     }
 
-    /** Returns why the registry refuses what this publishes. Thread-safe. */
+    /** Returns why the registry rejects what this publishes. Thread-safe. */
     public Optional<String> rejection() {
         return requests.rejection().or(() -> Optional.ofNullable(statusKey).flatMap(PersistentKey::rejection));
     }
@@ -174,7 +175,7 @@ public final class GenerationPublisher implements AutoCloseable {
         List<JsonObject> generations = published.descendingMap().values().stream()
                 .map(Published::summary)
                 .toList();
-        String current = object("problem", report.state().trouble().map(problem -> shorten(problem.text())))
+        String current = object("problem", report.state().problem().map(problem -> shorten(problem.text())))
                 .with("pinned", report.state().pinned())
                 .with("conflicts", conflicts)
                 .with("generations", generations)

@@ -20,25 +20,25 @@ public final class StatusPages {
     public StatusPages(Supplier<StatusReport> reports, ToolMetrics metrics) {
         this.reports = reports;
         this.metrics = metrics;
-        add("well", "1 if everything in the registry is in effect.", report -> report.isHealthy() ? 1 : 0);
+        add("well", "1 if the whole state of the registry is in effect.", report -> report.isHealthy() ? 1 : 0);
         add(
                 "registry_age_seconds",
-                "Greatest possible age of the registry's data.",
+                "Upper bound on the age of the data from the registry.",
                 report -> report.registryAge().toMillis() / 1e3);
         add(
                 "held_settings",
-                "Services whose changes are not accepted.",
+                "Services whose latest changes are rejected.",
                 report -> report.state().heldSettings().size());
         add(
                 "conflicts",
-                "Services that don't get everything.",
+                "Services that are denied a port, a host, a setting or an instance.",
                 report -> report.state().conflicts().size());
-        add("pinned", "1 after a rollback.", report -> report.state().pinned().isPresent() ? 1 : 0);
-        addOfLast("generation", "Number of the newest configuration.", last -> (double) last.generation());
-        addOfLast("revision", "Revision of the registry that it shows.", last -> (double) last.revision());
-        addOfLast("generation_time_seconds", "When it was applied.", last ->
+        add("pinned", "1 from a rollback until resume.", report -> report.state().pinned().isPresent() ? 1 : 0);
+        addOfLast("generation", "Number of the latest generation.", last -> (double) last.generation());
+        addOfLast("revision", "Registry revision of the latest generation.", last -> (double) last.revision());
+        addOfLast("generation_time_seconds", "Unix time at which the latest generation was applied.", last ->
                 (double) last.at().getEpochSecond());
-        addOfLast("change_seconds", "How long that took.", last -> last.took().toNanos() / 1e9);
+        addOfLast("change_seconds", "Duration of the latest change.", last -> last.took().toNanos() / 1e9);
     }
 
     private void add(String name, String help, ToDoubleFunction<StatusReport> value) {
@@ -56,7 +56,7 @@ public final class StatusPages {
                     address, connection -> {}, request -> CompletableFuture.completedFuture(page(request.path())));
         } catch (IOException taken) {
             throw new IOException(
-                    "the status cannot be served at %s (%s); choose another address with --status"
+                    "cannot serve the status at %s (%s); choose another address with --status"
                             .formatted(address, taken.getMessage()),
                     taken);
         }
@@ -66,7 +66,7 @@ public final class StatusPages {
         return switch (path) {
             case "/status" -> Reply.json(200, reports.get().json());
             case "/metrics" -> Reply.metrics(metrics.text());
-            default -> Reply.text(404, "the pages here are /status and /metrics");
+            default -> Reply.text(404, "not found; this address serves /status and /metrics");
         };
     }
 }

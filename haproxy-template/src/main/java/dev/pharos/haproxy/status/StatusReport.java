@@ -16,23 +16,23 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The status of the program at one moment. Immutable.
+ * The status of haproxy-template at one moment. Immutable.
  *
  * @param at the time of the report
  * @param registryAge how old the known state of the registry is at most
- * @param runsFor the time since the program was started, which may be shorter
- * @param rejection what the registry refuses this program, and why
+ * @param runsFor the time since the process was started, which may be shorter
+ * @param rejection which requests the registry rejects, and why
  */
 public record StatusReport(
         Instant at, State state, Duration registryAge, Duration runsFor, Optional<String> rejection) {
     private static final Gson JSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
 
-    /** If the registry is reachable, there is news from it at least every 30 seconds. */
-    private static final Duration SILENCE = Duration.ofMinutes(1);
+    /** If the registry is reachable, it responds at least every 30 seconds. */
+    private static final Duration MAX_REGISTRY_AGE = Duration.ofMinutes(1);
 
-    private static final String SILENT =
-            "the registry does not answer; everything goes on as it was, and follows no changes until it does";
+    private static final String REGISTRY_UNAVAILABLE =
+            "the registry does not respond; the current configuration stays in effect until it is available again";
 
     /** Returns whether the complete state of the registry is active. */
     boolean isHealthy() {
@@ -42,16 +42,16 @@ public record StatusReport(
     }
 
     private Optional<Problem> currentProblem() {
-        return state.trouble()
+        return state.problem()
                 .or(() -> rejection.map(reason -> new Problem(at, reason)))
                 .or(this::silence);
     }
 
-    /** Returns a problem if there has been no news from the registry for a long time. */
+    /** Returns a problem if the registry has not responded for a long time. */
     public Optional<Problem> silence() {
-        return registryAge.compareTo(SILENCE) < 0 || runsFor.compareTo(SILENCE) < 0
+        return registryAge.compareTo(MAX_REGISTRY_AGE) < 0 || runsFor.compareTo(MAX_REGISTRY_AGE) < 0
                 ? Optional.empty()
-                : Optional.of(new Problem(at.minus(registryAge), SILENT));
+                : Optional.of(new Problem(at.minus(registryAge), REGISTRY_UNAVAILABLE));
     }
 
     /** Returns the conflict of a service from an earlier report in JSON, if it has one. */

@@ -21,22 +21,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs HAProxy as a child process. It is started when its files are written, restarted when it ends, and stopped with
- * this program. If this program is killed, HAProxy continues, and the next run takes it over.
+ * Runs HAProxy as a child process. It is started when its files are written, restarted when it exits, and stopped with
+ * this process. If this process is killed, HAProxy continues, and the next run takes it over.
  *
- * <p><b>Limit.</b> If another program has started the HAProxy at this socket, it is updated, but not stopped.
+ * <p><b>Limit.</b> If another process has started the HAProxy at this socket, it is updated, but not stopped.
  */
 public final class ChildHaproxyTarget implements SyncTarget {
     private static final System.Logger LOG = System.getLogger(ChildHaproxyTarget.class.getName());
     private static final Duration START = Duration.ofSeconds(30);
-    private static final Duration ANSWER = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final RunningHaproxy proxy;
     private final ControlSocket socket;
     private final List<String> command;
     private final Path pidFile;
     private final Duration drainTime;
-    private final Runnable whenEnded;
+    private final Runnable onExit;
     private Optional<ProcessHandle> master = Optional.empty();
 
     /**
@@ -44,7 +44,7 @@ public final class ChildHaproxyTarget implements SyncTarget {
      *
      * @param program the name or path of HAProxy
      * @param socket the address of the master's socket
-     * @param pidFile the file for the master's process id; it shows the next run that this program has started HAProxy
+     * @param pidFile the file for the master's process id; it shows the next run that this process has started HAProxy
      */
     public record Start(String program, String socket, Path config, Path pidFile) {
         private List<String> command() {
@@ -52,19 +52,21 @@ public final class ChildHaproxyTarget implements SyncTarget {
         }
     }
 
-    /** @param whenEnded is called on another thread when HAProxy has ended */
-    public ChildHaproxyTarget(Start start, RunningHaproxyOptions options, Runnable whenEnded) {
+    /** @param onExit is called on another thread when HAProxy has exited */
+    public ChildHaproxyTarget(Start start, RunningHaproxyOptions options, Runnable onExit) {
         this.proxy = RunningHaproxy.open(options);
         this.socket = ControlSocket.ofMaster(start.socket());
         this.command = start.command();
         this.pidFile = start.pidFile();
         this.drainTime = options.drainTime();
-        this.whenEnded = whenEnded;
+        this.onExit = onExit;
     }
 
     @Override
     public UpdatePlan plan(String running, String wanted) {
-        return isRunning() ? proxy.plan(running, wanted) : UpdatePlan.reload(wanted, List.of("it did not run before"));
+        return isRunning()
+                ? proxy.plan(running, wanted)
+                : UpdatePlan.reload(wanted, List.of("HAProxy was not running"));
     }
 
     @Override
@@ -74,7 +76,7 @@ public final class ChildHaproxyTarget implements SyncTarget {
 
     private ApplyResult start(UpdatePlan plan) throws InterruptedException {
         long start = System.nanoTime();
-        List<String> troubles;
+        List<String> problems;
         try {
             RunningHaproxy.prepare(plan.wanted());
             Process process = new ProcessBuilder(command).inheritIO().start();
@@ -82,20 +84,20 @@ public final class ChildHaproxyTarget implements SyncTarget {
             while (!proxy.isRunning() && process.isAlive() && System.nanoTime() - start < START.toNanos()) {
                 process.waitFor(10, TimeUnit.MILLISECONDS);
             }
-            troubles = process.isAlive()
+            problems = process.isAlive()
                     ? proxy.drift(plan.wanted())
-                    : List.of(command.get(0) + " ended with " + process.exitValue()
-                            + " at once; what it said is in the output of this program");
+                    : List.of(command.get(0) + " exited with code " + process.exitValue()
+                            + " during startup; see the output of haproxy-template for its messages");
         } catch (IOException failure) {
-            troubles = List.of(String.valueOf(failure.getMessage()));
+            problems = List.of(String.valueOf(failure.getMessage()));
         }
         Method method = master.filter(ProcessHandle::isAlive).isPresent() ? Method.RELOADED : Method.FAILED;
-        return new ApplyResult(method, 0, plan.reasons(), troubles, Duration.ofNanos(System.nanoTime() - start));
+        return new ApplyResult(method, 0, plan.reasons(), problems, Duration.ofNanos(System.nanoTime() - start));
     }
 
     private void watchProcess(ProcessHandle process) {
         master = Optional.of(process);
-        detach(process.onExit().thenRun(whenEnded));
+        detach(process.onExit().thenRun(onExit));
     }
 
     @Override
@@ -120,11 +122,12 @@ public final class ChildHaproxyTarget implements SyncTarget {
             if (started.isEmpty()) {
                 return false;
             }
-            long process = ProcessList.parse(socket.ask("show proc", ANSWER)).master();
+            long process =
+                    ProcessList.parse(socket.ask("show proc", RESPONSE_TIMEOUT)).master();
             if (!started.get().strip().equals(Long.toString(process))) {
                 return false;
             }
-            LOG.log(System.Logger.Level.INFO, "HAProxy runs already, as process {0}, and is taken over", "" + process);
+            LOG.log(System.Logger.Level.INFO, "adopting the running HAProxy process {0}", "" + process);
             ProcessHandle.of(process).ifPresent(this::watchProcess);
             return true;
         } catch (IOException unknown) {

@@ -9,13 +9,13 @@ import dev.pharos.haproxy.runtime.UpdatePlan;
 import java.time.Duration;
 import java.util.List;
 
-/** Any program that rereads its files after a command. If the command is empty, only the files are written. */
+/** Any application that rereads its files after a command. If the command is empty, only the files are written. */
 public record CommandTarget(String command) implements SyncTarget {
     @Override
     public UpdatePlan plan(String running, String wanted) {
         return running.equals(wanted)
                 ? new UpdatePlan(wanted, List.of(), List.of())
-                : UpdatePlan.reload(wanted, List.of("the text is another"));
+                : UpdatePlan.reload(wanted, List.of("the configuration has changed"));
     }
 
     @Override
@@ -27,7 +27,7 @@ public record CommandTarget(String command) implements SyncTarget {
         Duration took = Duration.ofNanos(System.nanoTime() - start);
         return result.isAccepted()
                 ? new ApplyResult(Method.RELOADED, 0, plan.reasons(), List.of(), took)
-                : new ApplyResult(Method.FAILED, 0, plan.reasons(), List.of(command + ": " + result.words()), took);
+                : new ApplyResult(Method.FAILED, 0, plan.reasons(), List.of(command + ": " + result.output()), took);
     }
 
     @Override

@@ -42,7 +42,7 @@ final class ServiceQuarantine {
     private record Hold(Scope scope, ServiceSnapshot rejected, String reason) {}
 
     /** Returns a copy of the snapshot in which accepted parts replace the quarantined ones. */
-    RegistrySnapshot shield(RegistrySnapshot snapshot) {
+    RegistrySnapshot apply(RegistrySnapshot snapshot) {
         holds.entrySet()
                 .removeIf(hold ->
                         !hold.getValue().scope().isSame(hold.getValue().rejected(), snapshot.members(hold.getKey())));
@@ -57,7 +57,7 @@ final class ServiceQuarantine {
                 services.remove(service);
             }
         });
-        return new RegistrySnapshot(snapshot.revision(), services, snapshot.folders(), snapshot.claims());
+        return new RegistrySnapshot(snapshot.revision(), services, snapshot.prefixes(), snapshot.claims());
     }
 
     /**
@@ -74,7 +74,7 @@ final class ServiceQuarantine {
             // A template may need a service that has disappeared.
             services.addAll(accepted.services().keySet());
         }
-        RegistrySnapshot shielded = shield(snapshot);
+        RegistrySnapshot shielded = apply(snapshot);
         return services.stream()
                 .filter(service -> !scope.isSame(shielded.members(service), accepted.members(service)))
                 .sorted(Comparator.comparingInt(service -> order.getOrDefault(service, -1)))
@@ -106,7 +106,7 @@ final class ServiceQuarantine {
     SortedMap<String, String> held() {
         SortedMap<String, String> reasons = new TreeMap<>();
         holds.forEach((service, hold) ->
-                reasons.put(service, "it does not get its new " + hold.scope().text() + ": " + hold.reason()));
+                reasons.put(service, "cannot apply the new " + hold.scope().text() + ": " + hold.reason()));
         return reasons;
     }
 }

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /**
  * Runs the {@link Synchronizer} when the registry or a template has changed, and to retry after a failure. It also
- * checks regularly whether the running program still matches its configuration. Runs on the thread that calls
+ * checks regularly whether the running target still matches its configuration. Runs on the thread that calls
  * {@link #run}.
  */
 public final class SyncLoop {
@@ -60,7 +60,7 @@ public final class SyncLoop {
     private RoundResult round() throws InterruptedException {
         RoundResult result = synchronizer.round();
         long now = System.nanoTime();
-        needsRetry = result != RoundResult.WELL;
+        needsRetry = result != RoundResult.IN_SYNC;
         if (result == RoundResult.FAILED) {
             nextTry = now + backoff.nextDelay().toNanos();
         } else {

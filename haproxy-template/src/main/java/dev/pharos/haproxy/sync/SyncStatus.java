@@ -20,14 +20,14 @@ import java.util.function.Function;
 public final class SyncStatus {
     private final ToolMetrics metrics = new ToolMetrics("haproxy_template_");
     private final Function<String, Counter> counters =
-            metrics.counters("events_total", "Rounds, by what happened in them.", "event");
+            metrics.counters("events_total", "Synchronization events, by type.", "event");
     private volatile int preserved;
 
     @GuardedBy("this")
     private Optional<LastChange> last = Optional.empty();
 
     @GuardedBy("this")
-    private Optional<Problem> trouble = Optional.empty();
+    private Optional<Problem> problem = Optional.empty();
 
     @GuardedBy("this")
     private Set<String> heldSettings = Set.of();
@@ -39,7 +39,7 @@ public final class SyncStatus {
     private Optional<Long> pinned = Optional.empty();
 
     public SyncStatus() {
-        metrics.add("preserved_instances", "Instances in use that the registry has lost.", () -> preserved);
+        metrics.add("preserved_instances", "Lost instances that are kept in the configuration.", () -> preserved);
     }
 
     /** The counted events. */
@@ -48,14 +48,14 @@ public final class SyncStatus {
         RENDERED,
         /** The rendered files were the same as before. */
         UNCHANGED,
-        /** The program was updated by commands, without a reload. */
+        /** The target was updated by commands, without a reload. */
         COMMANDS,
         RELOADED,
-        /** The check or the program itself rejected the files. */
+        /** The check or the target itself rejected the files. */
         REJECTED,
-        /** A template, the disk or the program failed. */
+        /** A template, the disk or the target failed. */
         FAILED,
-        /** The running program didn't match its configuration. */
+        /** The running target didn't match its configuration. */
         DRIFTED
     }
 
@@ -68,12 +68,12 @@ public final class SyncStatus {
     /**
      * The whole status at one moment.
      *
-     * @param conflicts for each service that doesn't get everything, what it asked for and why it doesn't get it
+     * @param conflicts by service, what was denied to the service and why
      */
     public record State(
             Map<Event, Long> counts,
             Optional<LastChange> last,
-            Optional<Problem> trouble,
+            Optional<Problem> problem,
             Set<String> heldSettings,
             SortedMap<String, String> conflicts,
             Optional<Long> pinned) {}
@@ -83,10 +83,10 @@ public final class SyncStatus {
         for (Event event : Event.values()) {
             all.put(event, counter(event).getCount());
         }
-        return new State(all, last, trouble, heldSettings, conflicts, pinned);
+        return new State(all, last, problem, heldSettings, conflicts, pinned);
     }
 
-    /** Returns the metrics of the program, which have the counters of the events. */
+    /** Returns the metrics, which include the counters of the events. */
     public ToolMetrics metrics() {
         return metrics;
     }
@@ -103,21 +103,21 @@ public final class SyncStatus {
         return counters.apply(event.name().toLowerCase(Locale.ROOT));
     }
 
-    synchronized void inForce(LastChange newest) {
+    synchronized void recordChange(LastChange newest) {
         last = Optional.of(newest);
     }
 
     /** Records a problem; returns whether it is new. */
     synchronized boolean recordProblem(String text) {
-        boolean known = trouble.filter(now -> now.text().equals(text)).isPresent();
-        trouble = Optional.of(new Problem(trouble.map(Problem::since).orElseGet(Instant::now), text));
+        boolean known = problem.filter(now -> now.text().equals(text)).isPresent();
+        problem = Optional.of(new Problem(problem.map(Problem::since).orElseGet(Instant::now), text));
         return !known;
     }
 
     /** Clears the problem; returns whether there was one. */
     synchronized boolean clearProblem() {
-        boolean was = trouble.isPresent();
-        trouble = Optional.empty();
+        boolean was = problem.isPresent();
+        problem = Optional.empty();
         return was;
     }
 

@@ -31,14 +31,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Updates a program from the registry: each round renders the files, validates them, writes them and updates the
- * program.
+ * Updates a target, such as HAProxy, from the registry. Each round renders, validates and writes the files, and then
+ * updates the target.
  *
- * <p><b>Guarantee.</b> If a template, a check, the disk or the program fails, the files and the program keep their last
+ * <p><b>Guarantee.</b> If a template, a check, the disk or the target fails, the files and the target keep their last
  * working state, and {@link SyncStatus} has the reason. A round doesn't throw in these cases.
  *
- * <p><b>Limit.</b> A program that isn't running isn't started, unless the target does so. It finds valid files when it
- * is started.
+ * <p><b>Limit.</b> A stopped application is not started, unless its {@link SyncTarget} does so. It finds valid files
+ * when it is started.
  *
  * <pre>
  *   snapshot --&gt; render --&gt; unchanged? --yes--&gt; done
@@ -54,8 +54,8 @@ import java.util.Set;
  * </pre>
  *
  * <p>Each round starts from a whole snapshot and from the files on disk, so a failed round can simply be repeated.
- * After a start or a failure, it isn't known which files the program uses. The next round then reloads it, unless the
- * files on disk are the newest generation and the program matches them.
+ * After a start or a failure, it isn't known which files the target uses. The next round then reloads it, unless the
+ * files on disk are the newest generation and the target matches them.
  *
  * <p>Belongs to the thread of the {@link SyncLoop}. A file lock excludes other processes during a round.
  */
@@ -70,19 +70,19 @@ public final class Synchronizer {
     private final ValidConfigFinder finder;
     private final UnavailablePorts ports;
 
-    /** The files that the program uses; empty if that isn't known. */
+    /** The files that the target uses; empty if that isn't known. */
     private List<TextFile> running = List.of();
 
     /** The pinned generation in the last round. */
     private Optional<Long> pinned = Optional.empty();
 
-    /** The keys that couldn't be decoded in the last round. They cause no news from the registry. */
+    /** The keys that couldn't be decoded in the last round. The registry sends no update for them. */
     private Set<ParsedKey> malformedKeys = Set.of();
 
     /** The result of a round. */
     public enum RoundResult {
         /** The newest state of the registry is active. */
-        WELL,
+        IN_SYNC,
         /** Data is still missing; a signal follows when it arrives. */
         WAITING,
         /** The rate limit delays a reload. */
@@ -100,23 +100,23 @@ public final class Synchronizer {
         this.finder = new ValidConfigFinder(pipeline, quarantine, state.rejected());
     }
 
-    /** Runs one round. Blocks while files are validated and the program is updated, which may include a reload. */
+    /** Runs one round. Blocks while files are validated and the target is updated, which may include a reload. */
     public RoundResult round() throws InterruptedException {
         malformedKeys = source.malformedKeys();
         try {
             Closeable lock = state.lock();
             try (lock) {
                 Optional<Generation> generation = pinnedGeneration();
-                return generation.isPresent() ? deliverGeneration(generation.get()) : renew();
+                return generation.isPresent() ? applyGeneration(generation.get()) : syncFromRegistry();
             }
         } catch (TemplateException mistake) {
-            return reportFailure(Event.FAILED, "nothing changes, for no files can be made: " + mistake.getMessage());
+            return reportFailure(Event.FAILED, "cannot render the templates: " + mistake.getMessage());
         } catch (FileLockInterruptionException stopped) {
             // With the flag still set, the steps of the shutdown would fail, such as saving the registry's copy.
             boolean unused = Thread.interrupted();
             throw new InterruptedException();
         } catch (IOException | RuntimeException failure) {
-            return reportFailure(Event.FAILED, "nothing changes, for something failed: " + failure);
+            return reportFailure(Event.FAILED, "cannot update the configuration: " + failure);
         }
     }
 
@@ -127,7 +127,7 @@ public final class Synchronizer {
     private Optional<Generation> pinnedGeneration() {
         Optional<Long> now = state.pinned();
         if (!now.equals(pinned)) {
-            // The program that changed the pin may have updated the target, too.
+            // The process that changed the pin may have updated the target, too.
             running = List.of();
             pinned = now;
             status.pinned(now);
@@ -136,11 +136,11 @@ public final class Synchronizer {
         return now.flatMap(number -> generationStore.find(number).or(generationStore::newest));
     }
 
-    private RoundResult deliverGeneration(Generation generation) throws IOException, InterruptedException {
-        return deliver(generation.revision(), onDisk(generation.files()), generation.files());
+    private RoundResult applyGeneration(Generation generation) throws IOException, InterruptedException {
+        return applyFiles(generation.revision(), onDisk(generation.files()), generation.files());
     }
 
-    private RoundResult renew() throws IOException, InterruptedException {
+    private RoundResult syncFromRegistry() throws IOException, InterruptedException {
         if (!source.isKnown()) {
             source.unavailableReason().ifPresent(this::logIfNew);
             return RoundResult.WAITING;
@@ -162,11 +162,11 @@ public final class Synchronizer {
         try {
             boolean isInPlace = before.equals(renderResult.files())
                     && renderResult.ambiguity().isEmpty();
-            RenderResult wanted = isInPlace ? renderResult : finder.judge(snapshot, renderResult);
-            RoundResult result = deliver(snapshot.revision(), before, wanted.files());
-            if (result == RoundResult.WELL) {
+            RenderResult wanted = isInPlace ? renderResult : finder.validate(snapshot, renderResult);
+            RoundResult result = applyFiles(snapshot.revision(), before, wanted.files());
+            if (result == RoundResult.IN_SYNC) {
                 // Not earlier: while a reload is delayed, the previous state is active.
-                accept(quarantine.shield(snapshot), wanted);
+                accept(quarantine.apply(snapshot), wanted);
             }
             return result;
         } catch (ConfigRejectedException rejection) {
@@ -196,33 +196,33 @@ public final class Synchronizer {
         malformedKeys.stream().sorted(Comparator.comparing(ParsedKey::id)).forEach(rejections::add);
         active.services().forEach((name, service) -> {
             if (service.isTruncated()) {
-                rejections.add(name, "some of its records are ignored: they exceed its share of the memory");
+                rejections.add(name, "some of its records are ignored: they exceed the service's share of the memory");
             }
         });
         status.held(quarantine.held().keySet());
         status.conflicts(rejections.toMap())
-                .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, "a service does without: {0}", conflict));
+                .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, "conflict in service {0}", conflict));
         quarantine.accept(active);
         source.onApplied(active);
     }
 
-    private RoundResult deliver(long revision, List<TextFile> before, List<TextFile> wanted)
+    private RoundResult applyFiles(long revision, List<TextFile> before, List<TextFile> wanted)
             throws IOException, InterruptedException {
         UpdatePlan plan = plan(before, wanted);
         if (plan.isEmpty() && before.equals(wanted)) {
             status.count(Event.UNCHANGED);
             markRunning(wanted);
-            return RoundResult.WELL;
+            return RoundResult.IN_SYNC;
         }
         long now = System.nanoTime();
-        if (plan.isReload() && !pipeline.budget().untilNext(now).isZero()) {
+        if (plan.isReload() && !pipeline.rateLimiter().untilNext(now).isZero()) {
             return RoundResult.POSTPONED;
         }
         if (!before.equals(wanted)) {
             AtomicFileWriter.put(wanted);
         }
         if (plan.isReload()) {
-            pipeline.budget().take(now);
+            pipeline.rateLimiter().take(now);
         }
         ApplyResult result = pipeline.target().apply(plan);
         return result.method() == Method.FAILED
@@ -256,54 +256,57 @@ public final class Synchronizer {
     }
 
     /**
-     * Returns why it isn't certain that the program uses the files on disk. It does if they are the newest generation
-     * and the program matches them.
+     * Returns why it isn't certain that the target uses the files on disk. It does if they are the newest generation
+     * and the target matches them.
      */
     private List<String> mismatches(List<TextFile> before) {
         if (!pipeline.target().isRunning()) {
-            return List.of("it did not run before");
+            return List.of("HAProxy was not running");
         }
         Optional<Generation> last = state.generationStore().newest();
         return last.filter(generation -> generation.files().equals(before)).isPresent()
                 ? pipeline.target().drift(before.get(0).text())
-                : List.of("nobody knows which configuration runs");
+                : List.of("the running configuration is unknown");
     }
 
     private void markRunning(List<TextFile> wanted) {
         running = wanted;
         if (status.clearProblem()) {
-            LOG.log(System.Logger.Level.INFO, "the wanted configuration is in effect again");
+            LOG.log(System.Logger.Level.INFO, "the latest configuration is in effect again");
         }
     }
 
     private RoundResult finishRound(long revision, List<TextFile> wanted, ApplyResult result) throws IOException {
         markRunning(wanted);
         status.count(result.method() == Method.RELOADED ? Event.RELOADED : Event.COMMANDS);
-        String story = pinned.map(number -> "back to " + number + ", ").orElse("") + describe(result);
+        String story = pinned.map(number -> "rollback to " + number + ", ").orElse("") + describe(result);
         Generation generation = state.generationStore().add(revision, story, wanted);
-        status.inForce(new LastChange(
+        status.recordChange(new LastChange(
                 generation.number(), generation.at(), generation.revision(), generation.story(), result.took()));
         LOG.log(
                 System.Logger.Level.INFO,
-                "generation {0} of revision {1} after {2} ms, {3}",
+                "applied generation {0} (revision {1}) in {2} ms: {3}",
                 "" + generation.number(),
                 "" + generation.revision(),
                 "" + result.took().toMillis(),
                 story);
-        return result.isAsWanted()
-                ? RoundResult.WELL
-                : reportFailure(Event.FAILED, "not as wanted: " + String.join("; ", result.troubles()));
+        return result.isInSync()
+                ? RoundResult.IN_SYNC
+                : reportFailure(
+                        Event.FAILED,
+                        "HAProxy does not match the new configuration: " + String.join("; ", result.problems()));
     }
 
     private static String describe(ApplyResult result) {
         return switch (result.method()) {
             case RELOADED -> "reload: " + String.join("; ", result.reasons());
-            case COMMANDS -> result.steps() + " servers changed by commands";
-            case NOTHING, FAILED -> "nothing changed but the files";
+            case COMMANDS ->
+                result.steps() + (result.steps() == 1 ? " server" : " servers") + " changed without a reload";
+            case NOTHING, FAILED -> "only the files changed";
         };
     }
 
-    /** Restores the old files after a failed update, so that the program finds them again when it is restarted. */
+    /** Restores the old files after a failed update, so that the target finds them again when it is restarted. */
     private RoundResult restoreFiles(List<TextFile> before, List<TextFile> wanted, ApplyResult result)
             throws IOException {
         boolean isRunning = pipeline.target().isRunning();
@@ -313,24 +316,26 @@ public final class Synchronizer {
         running = List.of();
         String bound = isRunning && !before.isEmpty() ? before.get(0).text() : "";
         Map<Bind, String> unavailable = ports.findAfterFailure(
-                bound, wanted.get(0).text(), String.join("; ", result.troubles()), System.nanoTime());
+                bound, wanted.get(0).text(), String.join("; ", result.problems()), System.nanoTime());
         // The next round leaves out ports that only a service has asked for.
         pipeline.renderer().setUnavailablePorts(unavailable);
         List<String> reasons = new ArrayList<>();
-        unavailable.forEach((bind, reason) -> reasons.add("%s wants %s, but %s. End the program that has this address,"
+        unavailable.forEach((bind, reason) -> reasons.add("%s needs %s, but %s. Stop the process that uses"
                         .formatted(bind.section().label(), bind.address(), reason)
-                + " which 'ss -ltnp' shows, or choose another one"));
-        reasons.addAll(result.troubles());
+                + " this address ('ss -ltnp' shows it), or choose another address"));
+        reasons.addAll(result.problems());
         return reportFailure(
                 isRunning ? Event.REJECTED : Event.FAILED,
-                (isRunning ? "the program goes on as before: " : "the program does not run: ")
+                (isRunning
+                                ? "the reload failed, so the previous configuration stays in effect: "
+                                : "HAProxy is not running: ")
                         + String.join("; ", reasons));
     }
 
     private void reject(RegistrySnapshot snapshot, ConfigRejectedException rejection) {
         status.count(Event.REJECTED);
         String output = String.valueOf(rejection.getMessage());
-        if (logIfNew("nothing changes, for the check does not accept the new files: " + output)) {
+        if (logIfNew("the new files failed validation, so the configuration is unchanged: " + output)) {
             finder.storeRejected(snapshot.revision(), output, rejection.files);
         }
     }
@@ -349,7 +354,7 @@ public final class Synchronizer {
         return isNew;
     }
 
-    /** Returns whether a round is useful without news from the registry, such as after a change of a template. */
+    /** Returns whether a round is useful without an update from the registry, such as after a change of a template. */
     boolean isOutdated() {
         return pipeline.renderer().isOutdated()
                 || !state.pinned().equals(pinned)
@@ -357,7 +362,7 @@ public final class Synchronizer {
     }
 
     /**
-     * Checks whether the program still matches its configuration, and whether an unavailable port may be free again. If
+     * Checks whether the target still matches its configuration, and whether an unavailable port may be free again. If
      * it returns true, the next round repairs the difference.
      */
     boolean hasDrifted() {
@@ -370,16 +375,16 @@ public final class Synchronizer {
         }
         List<String> drift = pipeline.target().drift(running.get(0).text());
         if (!drift.isEmpty()) {
-            LOG.log(System.Logger.Level.WARNING, "not as it was led: {0}", String.join("; ", drift));
+            LOG.log(System.Logger.Level.WARNING, "configuration drift in HAProxy: {0}", String.join("; ", drift));
             status.count(Event.DRIFTED);
             running = List.of();
         }
         return !drift.isEmpty();
     }
 
-    /** The parts of an update: rendering, validation, the program to update, and the limit for its reloads. */
+    /** The parts of an update: rendering, validation, the target to update, and the limit for its reloads. */
     public record SyncPipeline(
-            TemplateRenderer renderer, ConfigValidator validator, SyncTarget target, ReloadRateLimiter budget) {}
+            TemplateRenderer renderer, ConfigValidator validator, SyncTarget target, ReloadRateLimiter rateLimiter) {}
 
     /** The check rejects every configuration that can be rendered from a snapshot. */
     static final class ConfigRejectedException extends Exception {
@@ -387,7 +392,7 @@ public final class Synchronizer {
 
         private final transient List<TextFile> files;
 
-        /** @param output that of the check */
+        /** @param output the output of the check */
         ConfigRejectedException(String output, List<TextFile> files) {
             super(output);
             this.files = files;

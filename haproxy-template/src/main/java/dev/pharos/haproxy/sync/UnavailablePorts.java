@@ -18,17 +18,19 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Finds addresses that HAProxy can't bind, because another program uses them or this machine doesn't have them.
+ * Finds addresses that HAProxy can't bind, because another process uses them or this machine doesn't have them.
  * HAProxy's check doesn't bind addresses, so they only show when a start or a reload fails. Not thread-safe.
  *
- * <p>This class finds them by binding them itself. If this program hasn't started HAProxy, HAProxy may have more
- * permissions or another network, so the result is a guess that expires after {@link #GUESS}.
+ * <p>This class finds them by binding them itself. If this process hasn't started HAProxy, HAProxy may have more
+ * permissions or another network, so the result is a guess that expires after {@link #GUESS_LIFETIME}.
  */
 final class UnavailablePorts {
-    static final Duration GUESS = Duration.ofMinutes(10);
+    static final Duration GUESS_LIFETIME = Duration.ofMinutes(10);
 
-    /** The reason for an address that only HAProxy has failed to bind. It also expires after {@link #GUESS}. */
-    private static final String NAMED = "HAProxy could not bind it";
+    /**
+     * The reason for an address that only HAProxy has failed to bind. It also expires after {@link #GUESS_LIFETIME}.
+     */
+    private static final String REPORTED_BY_HAPROXY = "HAProxy could not bind the address";
 
     private static final int MAX_PER_SECTION = 8;
 
@@ -37,12 +39,12 @@ final class UnavailablePorts {
     private final Map<Bind, Finding> findings = new LinkedHashMap<>();
 
     private record Finding(String reason, long foundAt) {
-        boolean isOnlyNamed() {
-            return reason.equals(NAMED);
+        boolean isOnlyReported() {
+            return reason.equals(REPORTED_BY_HAPROXY);
         }
     }
 
-    /** @param isChild whether this program starts HAProxy */
+    /** @param isChild whether this process starts HAProxy */
     UnavailablePorts(boolean isChild) {
         this.isChild = isChild;
     }
@@ -60,21 +62,21 @@ final class UnavailablePorts {
     }
 
     /**
-     * Finds the addresses that may have caused a failure. One that HAProxy's own address makes look used counts, too:
-     * another program may hide behind that.
+     * Finds the addresses that may have caused a failure. An address that overlaps one of HAProxy's own addresses is
+     * included, because HAProxy's socket may mask a conflict with another process.
      *
      * @param running the configuration whose addresses HAProxy has bound; empty if it isn't running
-     * @param failure what HAProxy has said about the failure
+     * @param failure HAProxy's error message
      */
     Map<Bind, String> findAfterFailure(String running, String wanted, String failure, long now) {
-        // If HAProxy isn't running for another reason, a missing permission of this program says nothing about HAProxy.
+        // If HAProxy isn't running for another reason, a missing permission of this process says nothing about HAProxy.
         return find(
                 running,
                 wanted,
                 now,
                 bind -> obstacle(bind)
                         .filter(reason -> isChild || !running.isEmpty() || reason.equals(inUse))
-                        .or(() -> Optional.of(NAMED)
+                        .or(() -> Optional.of(REPORTED_BY_HAPROXY)
                                 .filter(reason ->
                                         failure.contains(bind.section().label() + ": cannot bind"))));
     }
@@ -84,11 +86,11 @@ final class UnavailablePorts {
         List<Bind> bound = HaproxyConfig.of(running).binds();
         return find(running, wanted, now, bind -> {
             List<Bind> failed = ofSameSection(bind);
-            if (failed.stream().map(findings::get).anyMatch(Finding::isOnlyNamed)) {
+            if (failed.stream().map(findings::get).anyMatch(Finding::isOnlyReported)) {
                 // The probe says nothing about this section, which could otherwise fail a reload with each new port.
-                return Optional.of(NAMED);
+                return Optional.of(REPORTED_BY_HAPROXY);
             }
-            // HAProxy itself makes the addresses that it has look used. That is no excuse after a failure.
+            // HAProxy's own addresses appear to be in use. Ignore that, unless this section has already failed.
             boolean isOwn = failed.isEmpty() && bound.stream().anyMatch(bind::overlaps);
             return obstacle(bind).filter(reason -> !(isOwn && reason.equals(inUse)));
         });
@@ -111,10 +113,10 @@ final class UnavailablePorts {
 
     private void remember(Bind bind, Finding finding) {
         List<Bind> earlier = ofSameSection(bind);
-        // What HAProxy has said of a section expires at once, or its ports would renew each other.
+        // HAProxy's bind failures for a section expire together, or each new port would extend the expiry.
         Finding kept = earlier.stream()
                 .map(findings::get)
-                .filter(other -> other.isOnlyNamed() && finding.isOnlyNamed())
+                .filter(other -> other.isOnlyReported() && finding.isOnlyReported())
                 .findFirst()
                 .orElse(finding);
         findings.put(bind, kept);
@@ -139,8 +141,8 @@ final class UnavailablePorts {
     /** Returns whether HAProxy may be able to bind one of the addresses again, and forgets those. */
     boolean areFreeAgain(long now) {
         return findings.entrySet().removeIf(entry -> {
-            boolean isOver = now - entry.getValue().foundAt() >= GUESS.toNanos();
-            return entry.getValue().isOnlyNamed()
+            boolean isOver = now - entry.getValue().foundAt() >= GUESS_LIFETIME.toNanos();
+            return entry.getValue().isOnlyReported()
                     ? isOver
                     : (isOver && !isChild) || obstacle(entry.getKey()).isEmpty();
         });
@@ -161,7 +163,7 @@ final class UnavailablePorts {
             probe.bind(new InetSocketAddress(host, port));
             return Optional.empty();
         } catch (IOException | IllegalArgumentException | UnsupportedOperationException rejected) {
-            return Optional.of("HAProxy cannot listen there (%s)".formatted(rejected.getMessage()));
+            return Optional.of("HAProxy cannot listen on the address (%s)".formatted(rejected.getMessage()));
         }
     }
 }

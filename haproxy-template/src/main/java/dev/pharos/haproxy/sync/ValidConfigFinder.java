@@ -46,12 +46,12 @@ final class ValidConfigFinder {
             quarantine.release(List.copyOf(quarantine.held().keySet()));
         }
         try {
-            return renderer.render(quarantine.shield(snapshot));
+            return renderer.render(quarantine.apply(snapshot));
         } catch (TemplateException mistake) {
             if (isolate(snapshot).isEmpty()) {
                 throw mistake;
             }
-            return renderer.render(quarantine.shield(snapshot));
+            return renderer.render(quarantine.apply(snapshot));
         }
     }
 
@@ -61,23 +61,23 @@ final class ValidConfigFinder {
      * @param renderResult the result of {@link #render}
      * @throws ConfigRejectedException if the configuration is invalid even without the changes of the services
      */
-    RenderResult judge(RegistrySnapshot snapshot, RenderResult renderResult)
+    RenderResult validate(RegistrySnapshot snapshot, RenderResult renderResult)
             throws ConfigRejectedException, IOException, InterruptedException {
         List<TextFile> files = renderResult.files();
         if (files.equals(accepted)) {
             return renderResult;
         }
-        CommandResult commandResult = renderResult.judge(validator);
+        CommandResult commandResult = renderResult.validate(validator);
         if (commandResult.isAccepted()) {
             accepted = files;
             return renderResult;
         }
-        Scope scope = isolate(snapshot).orElseThrow(() -> new ConfigRejectedException(commandResult.words(), files));
-        String story = "without the new %s of %s, for %s"
-                .formatted(scope.text(), quarantine.held().keySet(), commandResult.words());
+        Scope scope = isolate(snapshot).orElseThrow(() -> new ConfigRejectedException(commandResult.output(), files));
+        String story = "rejected the new %s of %s: %s"
+                .formatted(scope.text(), quarantine.held().keySet(), commandResult.output());
         LOG.log(System.Logger.Level.WARNING, story);
         storeRejected(snapshot.revision(), story, files);
-        RenderResult spared = renderer.render(quarantine.shield(snapshot));
+        RenderResult spared = renderer.render(quarantine.apply(snapshot));
         accepted = spared.files();
         return spared;
     }
@@ -104,13 +104,13 @@ final class ValidConfigFinder {
         try {
             rejected.add(revision, story, files);
         } catch (IOException full) {
-            LOG.log(System.Logger.Level.WARNING, "what was refused is not kept: {0}", full.toString());
+            LOG.log(System.Logger.Level.WARNING, "cannot save the rejected configuration: {0}", full.toString());
         }
     }
 
     /**
      * Finds the invalid services by bisection: releases each part of the suspects with which the configuration is
-     * valid. Returns how many stay in quarantine, and gives up when they are more than the limit.
+     * valid. Returns how many stay in quarantine, and stops when they exceed the limit.
      */
     private int releaseValid(RegistrySnapshot snapshot, List<String> suspects, Scope scope, int limit)
             throws IOException, InterruptedException {
@@ -119,7 +119,7 @@ final class ValidConfigFinder {
         if (result.isAccepted()) {
             return 0;
         }
-        quarantine.hold(snapshot, suspects, scope, result.words());
+        quarantine.hold(snapshot, suspects, scope, result.output());
         int half = suspects.size() / 2;
         if (half == 0) {
             return 1;
@@ -132,7 +132,7 @@ final class ValidConfigFinder {
 
     private CommandResult check(RegistrySnapshot snapshot) throws IOException, InterruptedException {
         try {
-            return renderer.render(quarantine.shield(snapshot)).judge(validator);
+            return renderer.render(quarantine.apply(snapshot)).validate(validator);
         } catch (TemplateException mistake) {
             return new CommandResult(false, String.valueOf(mistake.getMessage()));
         }

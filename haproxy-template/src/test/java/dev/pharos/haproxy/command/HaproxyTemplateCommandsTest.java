@@ -14,12 +14,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class HaproxyTemplateCommandsTest {
     @ParameterizedTest
     @CsvSource({
-        "resume, 1, give the --home of the running haproxy-template",
-        "generations, 1, give the --home of the running haproxy-template",
-        "run --once --exec, 2, --once would leave HAProxy",
-        "run --once --hook=true, 2, --hook does not run with --once",
-        "run --once --publish=lb-1, 2, --publish needs a name",
-        "run --status=nowhere, 2, --status is HOST:PORT"
+        "resume, 1, specify the --home or --state of the running haproxy-template",
+        "generations, 1, specify the --home or --state of the running haproxy-template",
+        "run --once --exec, 2, --once cannot be combined with --exec",
+        "run --once --hook=true, 2, --hook cannot be combined with --once",
+        "run --once --publish=lb-1, 2, --publish requires a name",
+        "run --status=nowhere, 2, --status must be HOST:PORT"
     })
     void a_command_that_cannot_do_its_job_fails(String line, int status, String reason, @TempDir Path home) {
         StringWriter output = new StringWriter();

@@ -54,19 +54,19 @@ final class ConfigDiffTest {
     @Test
     void other_changed_lines_are_reported() {
         assertThat(after("balance roundrobin", "balance leastconn").elsewhere())
-                .containsExactly("backend orders: `balance leastconn` was `balance roundrobin`");
+                .containsExactly("backend orders: `balance leastconn` replaces `balance roundrobin`");
         assertThat(after("maxconn 100", "maxconn 100\n    nbthread 2").elsewhere())
                 .containsExactly("global: `nbthread 2` is new");
         assertThat(after("balance roundrobin\n", "\n").elsewhere())
-                .containsExactly("backend orders: `balance roundrobin` is gone");
+                .containsExactly("backend orders: `balance roundrobin` was removed");
     }
 
     @Test
     void added_and_removed_sections_are_reported() {
         assertThat(after("backend users", "backend people").elsewhere())
-                .containsExactly("backend people is new", "backend users is gone");
+                .containsExactly("backend people is new", "backend users was removed");
         assertThat(after("backend users", "backend users from base").elsewhere())
-                .containsExactly("the sections stand in another order, or one names other defaults");
+                .containsExactly("the order of the sections changed, or a section refers to different defaults");
     }
 
     @Test

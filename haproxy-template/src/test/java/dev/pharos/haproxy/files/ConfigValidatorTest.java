@@ -32,7 +32,7 @@ final class ConfigValidatorTest {
     void a_rejection_includes_the_output_of_the_validator() throws Exception {
         assertThat(validateWith("echo bad >&2; exit 1")).isEqualTo(new CommandResult(false, "bad"));
         assertThat(validateWith("")).isEqualTo(new CommandResult(true, ""));
-        assertThat(validateWith("no-such-program {file}").words())
+        assertThat(validateWith("no-such-program {file}").output())
                 .endsWith("not found; install it, or give its full path");
     }
 
@@ -40,6 +40,6 @@ final class ConfigValidatorTest {
     void a_validator_timeout_is_a_rejection() throws Exception {
         CommandResult commandResult = new ShellCommand("sleep 100 & sleep 100", Duration.ofMillis(100)).run();
         assertThat(commandResult.isAccepted()).isFalse();
-        assertThat(commandResult.words()).startsWith("did not end");
+        assertThat(commandResult.output()).startsWith("the command timed out");
     }
 }

@@ -58,7 +58,7 @@ final class ConflictsTest {
                 .contains("bind 10.0.0.1:9000", "backend a")
                 .doesNotContain("bind :9000");
         assertThat(renderResult.rejected())
-                .containsExactly(Map.entry("a", "it does not get its port :9000: frontend b had 10.0.0.1:9000 first"));
+                .containsExactly(Map.entry("a", "cannot use port :9000: frontend b claimed 10.0.0.1:9000 first"));
 
         RenderResult otherwise = renderer().render(snapshot.withClaims(List.of(new Claim("a", Kind.PORT, "9000"))));
         assertThat(text(otherwise)).contains("bind :9000", "balance leastconn").doesNotContain("10.0.0.1:9000");
@@ -69,8 +69,8 @@ final class ConflictsTest {
         RegistrySnapshot snapshot =
                 with(with(RegistrySnapshot.EMPTY, "a", "port", "8404"), "b", "port", "127.0.0.1:9999");
         RenderResult renderResult = renderer("socket", "ipv4@127.0.0.1:9999").render(snapshot);
-        assertThat(renderResult.rejected().get("a")).endsWith("frontend stats had 127.0.0.1:8404 first");
-        assertThat(renderResult.rejected().get("b")).endsWith("global had ipv4@127.0.0.1:9999 first");
+        assertThat(renderResult.rejected().get("a")).endsWith("frontend stats claimed 127.0.0.1:8404 first");
+        assertThat(renderResult.rejected().get("b")).endsWith("global claimed ipv4@127.0.0.1:9999 first");
     }
 
     @Test
@@ -78,7 +78,7 @@ final class ConflictsTest {
         RenderResult renderResult = renderer("http", "127.0.0.1:8404").render(RegistrySnapshot.EMPTY);
         assertThat(renderResult.ambiguity().orElseThrow())
                 .contains("frontend stats binds 127.0.0.1:8404, and so does frontend http");
-        assertThat(renderResult.judge(new ConfigValidator("")).isAccepted()).isFalse();
+        assertThat(renderResult.validate(new ConfigValidator("")).isAccepted()).isFalse();
         assertThat(renderer("http", ":443", "https", ":443 ssl crt x")
                         .render(RegistrySnapshot.EMPTY)
                         .ambiguity())
@@ -109,8 +109,8 @@ final class ConflictsTest {
         assertThat(renderResult.ambiguity()).isEmpty();
         assertThat(renderResult.rejected())
                 .containsExactly(
-                        Map.entry("a", "it does not get its port :9000: frontend b-in had :9000 first"),
-                        Map.entry("c", "it does not get its port :80: frontend main had :80 first"));
+                        Map.entry("a", "cannot use port :9000: frontend b-in claimed :9000 first"),
+                        Map.entry("c", "cannot use port :80: frontend main claimed :80 first"));
         assertThat(text(renderResult)).contains("frontend b-in").doesNotContain("frontend a-in", "frontend c-in");
     }
 
@@ -121,7 +121,7 @@ final class ConflictsTest {
         renderer.setUnavailablePorts(Map.of(bind, "in use"));
         assertThat(renderer.render(with(RegistrySnapshot.EMPTY, "a", "port", "9000"))
                         .rejected())
-                .containsExactly(Map.entry("a", "it does not get its port :9000: in use"));
+                .containsExactly(Map.entry("a", "cannot use port :9000: in use"));
         renderer.setUnavailablePorts(Map.of());
         assertThat(renderer.render(with(RegistrySnapshot.EMPTY, "a", "port", "9000"))
                         .rejected())
@@ -174,7 +174,7 @@ final class ConflictsTest {
         RenderResult result = renderer().render(later(later(RegistrySnapshot.EMPTY, "a", "hosts", "api.org"), "api"));
         assertThat(result.files().get(1).text()).contains("api.org/ a\n");
         assertThat(result.rejected())
-                .containsExactly(Map.entry("api", "it does not get requests for api.org/: a had that first"));
+                .containsExactly(Map.entry("api", "cannot receive requests for api.org/: a claimed them first"));
     }
 
     @Test
@@ -230,7 +230,7 @@ final class ConflictsTest {
         assertThat(renderResult.rejected())
                 .containsExactly(Map.entry(
                         "a",
-                        "it does not get requests for www.example/: b had that first;"
+                        "cannot receive requests for www.example/: b claimed them first;"
                                 + " to allow it, give b the setting share-with=a"));
         renderer.render(RegistrySnapshot.EMPTY);
         assertThat(renderResult.rejected()).as("after another rendering").isNotEmpty();

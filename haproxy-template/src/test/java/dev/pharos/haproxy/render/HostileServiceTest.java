@@ -162,7 +162,7 @@ final class HostileServiceTest {
         RenderResult result = renderer(Map.of()).render(RegistrySnapshot.EMPTY.with("orders", orders));
         assertThat(result.files().get(0).text().lines().filter(line -> line.contains(" weight 16 ")))
                 .hasSize(4000);
-        assertThat(result.rejected().get("orders")).endsWith("a service may have 4000 instances");
+        assertThat(result.rejected().get("orders")).endsWith("a service is limited to 4000 instances");
     }
 
     private TemplateRenderer renderer(Map<String, String> more) {
@@ -185,8 +185,8 @@ final class HostileServiceTest {
         RenderResult after = renderer.render(add(OTHERS, name, service));
         String text = after.files().get(0).text();
         String context = label + "\n" + text.substring(text.indexOf("frontend stats"));
-        CommandResult check = after.judge(new ConfigValidator(RealHaproxy.program() + " -c -f {file}"));
-        assertThat(check.isAccepted()).as("%s\n%s", check.words(), context).isTrue();
+        CommandResult check = after.validate(new ConfigValidator(RealHaproxy.program() + " -c -f {file}"));
+        assertThat(check.isAccepted()).as("%s\n%s", check.output(), context).isTrue();
 
         Map<String, List<String>> sections = sections(after);
         assertThat(sections).as("%s", context).containsAllEntriesOf(sections(before));

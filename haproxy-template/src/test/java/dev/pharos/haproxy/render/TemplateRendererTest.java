@@ -151,10 +151,10 @@ final class TemplateRendererTest {
                 .isInstanceOfSatisfying(TemplateException.class, error -> {
                     assertThat(error.getMessage()).contains(":2:29: ");
                 })
-                .hasMessageContaining("there is no \"zon\" in it")
+                .hasMessageContaining("unknown attribute \"zon\"")
                 .hasMessageContaining("\n  {{ instances('orders')[0].zon }}\n                            ^");
         assertThatThrownBy(() -> text("{{ servces }}"))
-                .hasMessageContaining("list.txt:1:4: nothing is called \"servces\"");
+                .hasMessageContaining("list.txt:1:4: unknown variable \"servces\"");
     }
 
     @Test

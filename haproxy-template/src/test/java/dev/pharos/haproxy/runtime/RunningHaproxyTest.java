@@ -61,7 +61,7 @@ final class RunningHaproxyTest {
         ApplyResult applyResult = applyBackends(BACKEND + a.line("") + b.line("weight 2"));
 
         assertThat(applyResult.method()).isEqualTo(Method.COMMANDS);
-        assertThat(applyResult.isAsWanted()).isTrue();
+        assertThat(applyResult.isInSync()).isTrue();
         assertThat(visit()).containsExactlyInAnyOrder("a", "b");
         assertThat(proxy.drift(running)).isEmpty();
     }
@@ -162,7 +162,7 @@ final class RunningHaproxyTest {
                         applyBackends(BACKEND + "    balance " + balance + "\n" + a.line("") + b.line(""));
                 assertThat(applyResult.method()).isEqualTo(Method.RELOADED);
                 assertThat(applyResult.reasons()).singleElement().asString().contains("`balance " + balance + "`");
-                assertThat(applyResult.troubles()).isEmpty();
+                assertThat(applyResult.problems()).isEmpty();
             }
             traffic.awaitAnswers(50);
             assertThat(traffic.failures()).isEmpty();
@@ -174,7 +174,7 @@ final class RunningHaproxyTest {
         ApplyResult applyResult = applyBackends(BACKEND + a.line("") + "    nonsense\n");
 
         assertThat(applyResult.method()).isEqualTo(Method.FAILED);
-        assertThat(applyResult.troubles()).singleElement().asString().contains("refused the configuration");
+        assertThat(applyResult.problems()).singleElement().asString().contains("rejected the configuration");
         assertThat(visit()).containsExactly("a");
     }
 
@@ -187,7 +187,7 @@ final class RunningHaproxyTest {
 
         assertThat(applyResult.method()).isEqualTo(Method.RELOADED);
         assertThat(applyResult.reasons()).singleElement().asString().contains("Already exists");
-        assertThat(applyResult.troubles()).isEmpty();
+        assertThat(applyResult.problems()).isEmpty();
         assertThat(visit()).containsExactlyInAnyOrder("a", "b");
     }
 
@@ -200,8 +200,8 @@ final class RunningHaproxyTest {
                 RuntimeCommand.ask("enable server app/x")));
 
         assertThat(proxy.drift(running))
-                .containsExactly("app/a has the weight 7 instead of 1", "app/x is there and should not be");
-        assertThat(proxy.apply(UpdatePlan.reload(running, List.of("drift"))).isAsWanted())
+                .containsExactly("app/a has weight 7 instead of 1", "app/x is active but not in the configuration");
+        assertThat(proxy.apply(UpdatePlan.reload(running, List.of("drift"))).isInSync())
                 .isTrue();
         assertThat(proxy.drift(running)).isEmpty();
     }
@@ -220,7 +220,7 @@ final class RunningHaproxyTest {
         ApplyResult applyResult =
                 applyBackends(BACKEND + "    balance leastconn\n" + b.line("").replace(" b ", " a ") + dead);
 
-        assertThat(applyResult.troubles()).isEmpty();
+        assertThat(applyResult.problems()).isEmpty();
         assertThat(visit()).containsExactly("b");
     }
 
@@ -258,10 +258,10 @@ final class RunningHaproxyTest {
         proxy.close();
         List<String> failing = List.of("sh", "-c", "echo no such unit; exit 3");
         proxy = RunningHaproxy.open(RunningHaproxyOptions.stats(haproxy.stats(), Reloader.withCommand(failing)));
-        assertThat(applyBackends(BACKEND + a.line("")).troubles())
+        assertThat(applyBackends(BACKEND + a.line("")).problems())
                 .singleElement()
                 .asString()
-                .endsWith("failed with 3: no such unit");
+                .endsWith("failed with exit code 3: no such unit");
     }
 
     @Test
@@ -273,8 +273,8 @@ final class RunningHaproxyTest {
         ApplyResult applyResult = applyBackends(BACKEND + a.line("") + b.line(""));
 
         assertThat(applyResult.method()).isEqualTo(Method.FAILED);
-        assertThat(applyResult.troubles()).singleElement().asString().startsWith("no answer from ");
-        assertThat(proxy.drift(running)).singleElement().asString().startsWith("no answer from ");
+        assertThat(applyResult.problems()).singleElement().asString().startsWith("cannot connect to ");
+        assertThat(proxy.drift(running)).singleElement().asString().startsWith("cannot connect to ");
     }
 
     private ApplyResult applyBackends(String backends) throws InterruptedException {

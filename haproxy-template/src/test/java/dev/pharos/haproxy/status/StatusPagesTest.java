@@ -30,7 +30,7 @@ final class StatusPagesTest {
         try (HttpService server = serve()) {
             assertThat(get(server, "/metrics", "Host: localhost").lines())
                     .contains(
-                            "# HELP haproxy_template_pinned 1 after a rollback.",
+                            "# HELP haproxy_template_pinned 1 from a rollback until resume.",
                             "# TYPE haproxy_template_pinned gauge",
                             "haproxy_template_pinned 0",
                             "# TYPE haproxy_template_events_total counter",

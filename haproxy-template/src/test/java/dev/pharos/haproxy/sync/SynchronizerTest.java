@@ -65,9 +65,11 @@ final class SynchronizerTest {
                 Map.of("socket", "s", "state", "t"),
                 Map.of(),
                 InputFilter.STRICT);
-        ReloadRateLimiter budget = new ReloadRateLimiter(reloads, Duration.ofDays(1), Duration.ZERO, System.nanoTime());
+        ReloadRateLimiter rateLimiter =
+                new ReloadRateLimiter(reloads, Duration.ofDays(1), Duration.ZERO, System.nanoTime());
         CommandTarget target = new CommandTarget("! grep -q 203.0.113. '" + folder.resolve("haproxy.cfg") + "'");
-        SyncPipeline pipeline = new SyncPipeline(renderer, new ConfigValidator("! grep :666 {file}"), target, budget);
+        SyncPipeline pipeline =
+                new SyncPipeline(renderer, new ConfigValidator("! grep :666 {file}"), target, rateLimiter);
         return new Synchronizer(source, pipeline, StateDirectory.open(folder.resolve("state"), 10), status);
     }
 
@@ -80,7 +82,7 @@ final class SynchronizerTest {
         offer("a", "9000");
         offer("b", "9000");
         Synchronizer synchronizer = synchronizer("pharos:haproxy.cfg", 1);
-        assertThat(synchronizer.round()).isEqualTo(RoundResult.WELL);
+        assertThat(synchronizer.round()).isEqualTo(RoundResult.IN_SYNC);
         offer("a", "9001");
         assertThat(synchronizer.round()).isEqualTo(RoundResult.POSTPONED);
         assertThat(status.state().conflicts()).containsOnlyKeys("b");
@@ -99,7 +101,7 @@ final class SynchronizerTest {
         move("a", 666);
         move("b", 2002);
         move("c", 666);
-        assertThat(synchronizer.round()).isEqualTo(RoundResult.WELL);
+        assertThat(synchronizer.round()).isEqualTo(RoundResult.IN_SYNC);
         assertThat(config()).contains(":1001", ":2002").doesNotContain("backend c");
         assertThat(status.state().conflicts()).containsOnlyKeys("a", "c");
         assertThat(status.state().conflicts().get("a")).contains("new state", "127.0.0.1:666");
@@ -116,7 +118,7 @@ final class SynchronizerTest {
         offer("a", "9000");
         move("b", 1);
         Synchronizer synchronizer = synchronizer(own.toString(), 10);
-        assertThat(synchronizer.round()).isEqualTo(RoundResult.WELL);
+        assertThat(synchronizer.round()).isEqualTo(RoundResult.IN_SYNC);
         assertThat(config()).isEqualTo("a9000 ");
         Files.writeString(own, each);
         synchronizer.round();
@@ -142,7 +144,7 @@ final class SynchronizerTest {
         assertThat(synchronizer.round()).isEqualTo(RoundResult.FAILED);
         offer("a", "203.0.113.2:9001");
         offer("b", "9000");
-        assertThat(synchronizer.round()).isEqualTo(RoundResult.WELL);
+        assertThat(synchronizer.round()).isEqualTo(RoundResult.IN_SYNC);
         assertThat(status.state().conflicts()).containsOnlyKeys("a");
     }
 
@@ -163,13 +165,13 @@ final class SynchronizerTest {
                 {% endfor %}
                 """);
         offer("z", "9000");
-        assertThat(synchronizer(own.toString(), 10).round()).isEqualTo(RoundResult.WELL);
+        assertThat(synchronizer(own.toString(), 10).round()).isEqualTo(RoundResult.IN_SYNC);
         offer("a", "9000");
         offer("b", "9001");
         snapshot = snapshot.withClaims(List.of(new Claim("z", Kind.PORT, "9000"), new Claim("a", Kind.PORT, "9000")));
         // After a restart, only the registry has the order.
         Synchronizer next = synchronizer(own.toString(), 10);
-        assertThat(next.round()).isEqualTo(RoundResult.WELL);
+        assertThat(next.round()).isEqualTo(RoundResult.IN_SYNC);
         assertThat(status.state().heldSettings()).containsExactly("a");
         assertThat(config()).contains("port-of-z\n    bind :9000\n", "port-of-b\n    bind :9001\n");
     }

@@ -13,18 +13,19 @@ final class UnavailablePortsTest {
     private static final String ELSEWHERE = "frontend a\n  bind 192.0.2.1:8080\n";
 
     private static final String RUNNING = "frontend stats\n  bind 127.0.0.1:8404\n";
-    private static final long GUESS = UnavailablePorts.GUESS.toNanos();
+    private static final long GUESS_LIFETIME = UnavailablePorts.GUESS_LIFETIME.toNanos();
 
     @Test
     void ports_that_an_external_haproxy_may_be_able_to_bind_are_retried_later() {
         UnavailablePorts ports = new UnavailablePorts(false);
         assertThat(ports.findAfterFailure(RUNNING, ELSEWHERE, "", 5)).hasSize(1);
-        assertThat(ports.areFreeAgain(GUESS)).isFalse();
-        assertThat(ports.areFreeAgain(GUESS + 5)).isTrue();
+        assertThat(ports.areFreeAgain(GUESS_LIFETIME)).isFalse();
+        assertThat(ports.areFreeAgain(GUESS_LIFETIME + 5)).isTrue();
         assertThat(ports.known()).isEmpty();
         // The update has failed again.
-        assertThat(ports.findAfterFailure(RUNNING, ELSEWHERE, "", GUESS + 6)).hasSize(1);
-        assertThat(ports.areFreeAgain(GUESS + 7)).isFalse();
+        assertThat(ports.findAfterFailure(RUNNING, ELSEWHERE, "", GUESS_LIFETIME + 6))
+                .hasSize(1);
+        assertThat(ports.areFreeAgain(GUESS_LIFETIME + 7)).isFalse();
     }
 
     @Test
@@ -44,7 +45,7 @@ final class UnavailablePortsTest {
     void ports_that_this_process_cannot_bind_are_unavailable_to_its_child_haproxy() {
         UnavailablePorts ports = new UnavailablePorts(true);
         assertThat(ports.findAfterFailure("", ELSEWHERE, "", 0)).hasSize(1);
-        assertThat(ports.areFreeAgain(2 * GUESS)).isFalse();
+        assertThat(ports.areFreeAgain(2 * GUESS_LIFETIME)).isFalse();
     }
 
     @Test
@@ -77,7 +78,7 @@ final class UnavailablePortsTest {
                     .contains(next);
         }
         assertThat(ports.areFreeAgain(20)).isFalse();
-        assertThat(ports.areFreeAgain(GUESS)).isTrue();
+        assertThat(ports.areFreeAgain(GUESS_LIFETIME)).isTrue();
         assertThat(ports.known()).isEmpty();
     }
 }

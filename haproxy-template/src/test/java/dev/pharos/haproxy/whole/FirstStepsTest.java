@@ -65,7 +65,8 @@ final class FirstStepsTest {
                         cluster.endpoint(),
                         "--template=" + template,
                         "--set=trusted-proxies=10.0.0.0/8 127.0.0.1")) {
-            process.awaitStatus("frontend notice wants 127.0.0.1:" + port + ", but HAProxy cannot listen there");
+            process.awaitStatus(
+                    "frontend notice needs 127.0.0.1:" + port + ", but HAProxy cannot listen on the address");
             taken.close();
             process.awaitStatus("\"well\": true");
             // A service that is registered later is reachable, too.
@@ -93,7 +94,7 @@ final class FirstStepsTest {
         String[] words = {"check", "--patience=4s", "--endpoints=" + endpoint, "--home=" + folder.resolve("home")};
         assertThat(HaproxyTemplateCommands.execute(words, out, out)).isOne();
         assertThat(said.toString())
-                .startsWith("the registry at " + endpoint + " does not answer")
+                .startsWith("the registry at " + endpoint + " does not respond")
                 .contains("--endpoints", "Connection refused");
     }
 }

@@ -279,9 +279,9 @@ final class FollowTest {
             assertThat(visit(port)).containsExactly("a");
 
             discovery.admin().updateSettings(older, old -> new ServiceSettings(Map.of("port", "" + port)));
-            process.awaitStatus("it does not get its port :" + port + ": frontend " + service);
+            process.awaitStatus("cannot use port :" + port + ": frontend " + service);
             assertThat(visit(port)).containsExactly("a");
-            assertThat(process.command("explain", older)).contains("conflict: it does not get its port");
+            assertThat(process.command("explain", older)).contains("conflict: cannot use port");
             assertThat(process.command("status")).endsWith("ended with 1");
             // A new installation without any state has the same result.
             assertThat(process.newcomer(folder.resolve("second")))
@@ -341,7 +341,7 @@ final class FollowTest {
             discovery
                     .admin()
                     .updateSettings(service, old -> new ServiceSettings(Map.of("port", "" + taken.getLocalPort())));
-            process.awaitStatus("it does not get its port :" + taken.getLocalPort() + ": HAProxy cannot listen there");
+            process.awaitStatus("cannot use port :" + taken.getLocalPort() + ": HAProxy cannot listen on the address");
             Registration second = discovery.register(offer(b, other));
             process.awaitServers(other, Set.of("b"));
             second.close();
@@ -369,7 +369,7 @@ final class FollowTest {
         try (Registration first = discovery.register(offer(a));
                 Traffic traffic = traffic(Set.of("a"))) {
             Files.writeString(template, TEMPLATE + "{% block more %}\n{{ nonsense }}\n{% endblock %}\n");
-            process.awaitStatus("own.cfg:3:4: nothing is called");
+            process.awaitStatus("own.cfg:3:4: unknown variable");
             Registration second = discovery.register(offer(b));
             second.registered().join();
             assertThat(process.visit(service)).containsExactly("a");
@@ -390,7 +390,7 @@ final class FollowTest {
             process.awaitServers(service, Set.of("a"));
             process.awaitStatus("\"spoilt\"");
             assertThat(process.command("generations"))
-                    .contains("without the new settings of [spoilt]", "balance only supports");
+                    .contains("rejected the new settings of [spoilt]", "balance only supports");
             discovery.admin().updateSettings("spoilt", old -> ServiceSettings.EMPTY);
             process.awaitStatus("\"heldSettings\": []");
             assertThat(first.instance().id()).isEqualTo("a");

@@ -141,7 +141,7 @@ final class OutageTest {
                 process.awaitServers("both", Set.of("a", "b"));
                 process.awaitServers("alone", Set.of("a"));
                 assertThat(process.command("run", "--dry-run", "--cluster=" + MEMBERS))
-                        .contains("haproxy.cfg: as it is");
+                        .contains("haproxy.cfg: unchanged");
                 process.close();
             }
             process = startGenerator();

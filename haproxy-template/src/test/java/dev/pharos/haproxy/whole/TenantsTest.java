@@ -69,7 +69,7 @@ final class TenantsTest {
             root.kv().put("discovery/orders/settings", "{\"hosts\":\"pay\",\"backend-lines\":\"nonsense\"}");
             root.kv().put("discovery/pay/instances/1", instance("localhost", moved));
             proxy.awaitServers("pay", Set.of("moved"));
-            proxy.awaitStatus("pay had that first");
+            proxy.awaitStatus("pay claimed them first");
             proxy.awaitStatus("backend-lines is ignored");
             root.kv().put("discovery/orders/instances/2", "[".repeat(60_000));
             proxy.awaitStatus("the value of its instance 2 is ignored");
@@ -96,7 +96,7 @@ final class TenantsTest {
 
             client.kv().put("discovery/orders/settings", "{\"port\":\"" + taken.getLocalPort() + "\"}");
             client.kv().put("discovery/pay/instances/1", instance("127.0.0.1", web));
-            proxy.awaitStatus("it does not get its port");
+            proxy.awaitStatus("cannot use port");
             proxy.awaitServers("pay", Set.of("web"));
         }
     }
@@ -152,7 +152,7 @@ final class TenantsTest {
         RealHaproxy.program();
         try (LocalCluster full = LocalCluster.start(own.resolve("server"), "--quota-backend-bytes=1");
                 TemplateProcess proxy = TemplateProcess.start(own.resolve("home"), full.endpoint(), "--publish=lb-1")) {
-            proxy.awaitStatus("the registry refuses --publish");
+            proxy.awaitStatus("the registry rejects requests for --publish");
 
             assertThat(proxy.status()).contains("\"well\": false", "space exceeded");
             assertThat(proxy.log()).contains("the cluster rejected a lease request");
