@@ -330,7 +330,7 @@
                   <attach>false</attach>
                   <packageName>pharos</packageName>
                   <architecture>x86_64</architecture>
-                  <summary>Coordination service that speaks etcd's API</summary>
+                  <summary>etcd-compatible coordination service</summary>
                   <description>A replicated key-value store with leases, watches and service discovery.</description>
                   <packager>${pharos.maintainer}</packager>
                   <evalHostname>false</evalHostname>

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: pharos
-description: A cluster of Pharos, the coordination service that speaks etcd's API
+description: Deploys a cluster of Pharos, an etcd-compatible coordination service
 type: application
 version: 0.1.0-SNAPSHOT
 appVersion: 0.1.0-SNAPSHOT

@@ -1,21 +1,21 @@
-# Takes over a release of Bitnami's etcd chart with "helm upgrade", while its clients work. Read "Move from Bitnami's
+# Takes over a release of Bitnami's etcd chart with "helm upgrade", while clients keep running. Read "Move from Bitnami's
 # chart" in docs/operate/kubernetes.md first.
 
-# The same names and labels, because those of a StatefulSet can't change.
+# Keep Bitnami's names and labels, because the name and the selector of a StatefulSet are immutable.
 nameOverride: etcd
 selectorLabels:
   app.kubernetes.io/component: etcd
 
-# The same volumes. Each member gets its data from the others, and leaves etcd's folder "data" untouched.
+# Reuse the volumes. Each member receives its data from the other members, and leaves etcd's directory "data" untouched.
 persistence:
   size: 8Gi
   mountPath: /bitnami/etcd
   folder: pharos
 
-# The cluster exists, so no pod may ever found one.
+# The cluster already exists, so no pod may bootstrap a new cluster.
 clusterState: existing
 
-# Bitnami's chart doesn't compact by default.
+# Bitnami's chart does not compact by default.
 env:
   PHAROS_AUTO_COMPACTION_RETENTION: null
 

@@ -4,44 +4,45 @@
 replicaCount: 3
 
 image:
-  # Where you have pushed the image.
+  # The repository to which you pushed the image.
   repository: pharos
-  # The chart's appVersion by default.
+  # Defaults to the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Whether members without data may found a cluster ("new") or only join one ("existing"). Leave this empty with Helm: an
-# installation then founds a cluster unless the members' volumes exist. With Argo CD or "helm template", set "new" for
-# the first sync, and "existing" as soon as the cluster runs.
+# Whether members without data may bootstrap a new cluster ("new") or only join an existing cluster ("existing"). With
+# Helm, leave this empty: an installation then bootstraps a cluster unless the members' volumes already exist. With Argo
+# CD or "helm template", set "new" for the first sync, and "existing" as soon as the cluster is running.
 clusterState: ""
 clusterDomain: cluster.local
 
-# When a job removes the members beyond replicaCount before an upgrade. With "auto", it does if the StatefulSet has more
-# pods, or if Helm can't look that up. Use "always" after "kubectl scale", and "never" while the cluster has no majority.
+# Whether a job removes the members beyond replicaCount before an upgrade. With "auto", the job runs if the StatefulSet
+# has more pods than replicaCount, or if Helm cannot look up the StatefulSet. Use "always" after "kubectl scale", and
+# "never" while the cluster has no quorum.
 shrinkJob: auto
 
 service:
   type: ClusterIP
   annotations: {}
 
-# The pods need no rights in Kubernetes.
+# The pods need no permissions in Kubernetes.
 serviceAccountName: default
 
 nameOverride: ""
 fullnameOverride: ""
-# Further labels that select the pods. They can't change later.
+# Additional labels for the pod selector. They cannot be changed after the installation.
 selectorLabels: {}
 
 persistence:
   size: 8Gi
-  # The default class if empty. Choose fast disks: each write waits for one.
+  # Empty selects the default storage class. Choose fast disks, because every write waits for the disk.
   storageClass: ""
   mountPath: /var/lib/pharos
-  # The data directory, inside the volume.
+  # The data directory, relative to mountPath.
   folder: data
 
-# The heap is 384 MiB unless you set PHAROS_HEAP in env. Allow about 500 MiB more than the heap.
+# The heap is 384 MiB unless you set PHAROS_HEAP in env. Allow about 500 MiB of memory in addition to the heap.
 resources:
   requests:
     cpu: 500m
@@ -49,7 +50,8 @@ resources:
   limits:
     memory: 1Gi
 
-# Any flag of the server as a variable. Null removes one. PHAROS_ overrides ETCD_ with the same name.
+# Environment variables for the members. Every server flag can be set this way, and null removes a variable. A PHAROS_
+# variable overrides the ETCD_ variable with the same name.
 env:
   PHAROS_AUTO_COMPACTION_RETENTION: 1h
 
@@ -59,10 +61,12 @@ auth:
   existingSecretPasswordKey: password
 
 tls:
-  # The names of secrets with a certificate, its key and the CA. docs/operate/kubernetes.md lists the names that they need.
+  # The names of secrets that contain a certificate, its key and the CA certificate. docs/operate/kubernetes.md lists
+  # the host names that the certificates must include.
   clientSecret: ""
   peerSecret: ""
-  # Allows an installation without peerSecret. Whatever reaches port 2380 then controls the cluster, even with users.
+  # Allows an installation without peerSecret. Any process that can reach port 2380 can then take control of the
+  # cluster, even if authentication is enabled.
   insecurePeers: false
   # Whether clients must present a certificate.
   clientCertAuth: false
@@ -71,54 +75,54 @@ tls:
   caFilename: ca.crt
 
 networkPolicy:
-  # Admits only the members to port 2380, and the pods of this namespace to the ports for clients and metrics. Policies
-  # add up, so turn this one off if you have a stricter one.
+  # Allows only the members to reach port 2380, and only pods in this namespace to reach the client and metrics ports.
+  # Network policies are additive, so disable this policy if you have a stricter one.
   enabled: true
-  # Who else may reach the ports for clients and metrics, as entries of a NetworkPolicy's "from".
+  # Additional sources that may reach the client and metrics ports, as entries of a NetworkPolicy's "from".
   clientsFrom: []
 
-# For the Prometheus operator. If Prometheus runs in another namespace, add that to networkPolicy.clientsFrom.
+# Resources for the Prometheus operator. If Prometheus runs in another namespace, add it to networkPolicy.clientsFrom.
 monitoring:
   enabled: false
   # The labels by which your Prometheus selects monitors and rules, such as {release: prometheus}.
   labels: {}
-  # The rules cover all clusters that Prometheus scrapes, so one release with them is enough.
+  # The rules cover all clusters that Prometheus scrapes, so enable them in only one release.
   rules: true
-  # Where the alerts' links to their runbooks lead: a copy of the folder docs.
+  # The base URL for the runbook links in the alerts. It must point to a copy of the docs directory.
   docsUrl: file:///opt/pharos/docs
-  # A ConfigMap that Grafana's sidecar picks up.
+  # Creates a ConfigMap with the dashboards, which Grafana's sidecar loads.
   dashboards: true
 
 snapshots:
   enabled: false
   schedule: "0 * * * *"
-  # How many snapshots are kept.
+  # The number of snapshots to keep.
   keep: 24
-  # A claim of your own. Otherwise the chart creates one, which outlives the release.
+  # An existing PersistentVolumeClaim. If empty, the chart creates a claim, which is kept when you uninstall the release.
   existingClaim: ""
   size: 20Gi
   storageClass: ""
 
-# Runs "pharos backup", from which any moment can be restored.
+# Runs "pharos backup", which enables point-in-time recovery.
 continuousBackup:
   enabled: false
-  # s3://BUCKET/FOLDER
+  # The destination, as s3://BUCKET/PREFIX.
   to: ""
   # A secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL.
   existingSecret: ""
-  # A secret with the entry "key", to encrypt the backup.
+  # A secret whose entry "key" contains the key that encrypts the backup.
   encryptionSecret: ""
   retention: 7d
   snapshotInterval: 6h
 
-# Founds a cluster of one member from a snapshot in a claim, or from the continuous backup.
+# Bootstraps a single-member cluster from a snapshot file in a PersistentVolumeClaim, or from the continuous backup.
 restore:
   claim: ""
   file: ""
   fromContinuousBackup: false
-  # A revision or a time; by default the latest moment.
+  # The revision or the time to restore. Defaults to the latest state in the backup.
   to: ""
-  # The longest TTL of your locks; the member waits this long before it serves.
+  # Set this to the longest TTL of your locks. The restored member waits this long before it serves clients.
   leaseWait: 60s
 
 # "soft" prefers different nodes for the members, "hard" requires them. Ignored if affinity is set.

@@ -6,7 +6,7 @@
 {{- define "pharos.fullname" -}}
 {{- $name := include "pharos.name" . }}
 {{- $full := .Values.fullnameOverride | default (ternary .Release.Name (printf "%s-%s" .Release.Name $name) (contains $name .Release.Name)) }}
-{{- if gt (len $full) 43 }}{{ fail (printf "the name %s has more than 43 characters: set fullnameOverride" $full) }}{{ end }}
+{{- if gt (len $full) 43 }}{{ fail (printf "the name %s is longer than 43 characters; set a shorter fullnameOverride" $full) }}{{ end }}
 {{- $full }}
 {{- end }}
 
@@ -33,7 +33,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ if .Values.tls.peerSecret }}https{{ else }}http{{ end }}
 {{- end }}
 
-{{/* A script of the folder scripts, as a container's command. Kubernetes would expand $(NAME) and $$ in it. */}}
+{{/* A script from the scripts directory, as a container's command. Kubernetes would expand $(NAME) and $$ in it. */}}
 {{- define "pharos.script" -}}
 [/bin/sh, -c, {{ .root.Files.Get (printf "scripts/%s" .script) | replace "$" "$$" | toJson }}]
 {{- end }}
@@ -47,7 +47,7 @@ securityContext: {{ toJson .Values.containerSecurityContext }}
 {{/* Service links are off, because a service named pharos or etcd would set variables that look like options. */}}
 {{- define "pharos.pod" -}}
 enableServiceLinks: false
-{{- /* If this were left out, an upgrade would keep the account of the previous chart, and delete it. */}}
+{{- /* If this were left out, an upgrade would keep using the previous chart's service account, which it also deletes. */}}
 serviceAccountName: {{ .Values.serviceAccountName }}
 automountServiceAccountToken: false
 securityContext: {{ toJson .Values.podSecurityContext }}
@@ -66,7 +66,7 @@ valueFrom:
 {{/* The variables with which a script reaches the continuous backup. */}}
 {{- define "pharos.backupEnv" -}}
 {{- with .Values.continuousBackup -}}
-- {name: BACKUP, value: {{ required "continuousBackup.to is needed" .to | quote }}}
+- {name: BACKUP, value: {{ required "continuousBackup.to is required" .to | quote }}}
 {{- range $key := list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" "AWS_REGION" "AWS_ENDPOINT_URL" }}
 {{- with $.Values.continuousBackup.existingSecret }}
 - {name: {{ $key }}, valueFrom: {secretKeyRef: {name: {{ . }}, key: {{ $key }}, optional: true}}}
@@ -78,7 +78,7 @@ valueFrom:
 {{- end }}
 {{- end }}
 
-{{/* The pod that runs a script of the folder scripts as a client. Takes the root context, and "script". */}}
+{{/* The pod that runs a script from the scripts directory as a client. Takes the root context, and "script". */}}
 {{- define "pharos.jobPod" -}}
 {{- $script := .script }}
 {{- with .root -}}
@@ -102,7 +102,7 @@ containers:
       - {name: MEMBER_PREFIX, value: {{ printf "%s-" $name | quote }}}
       - {name: MEMBER_DOMAIN, value: {{ include "pharos.domain" . | quote }}}
       {{- if eq $script "snapshot" }}
-      - {name: SNAPSHOT_FOLDER, value: /snapshots}
+      - {name: SNAPSHOT_DIR, value: /snapshots}
       - {name: SNAPSHOT_COUNT, value: {{ .Values.snapshots.keep | quote }}}
       {{- end }}
       {{- if eq $script "backup" }}

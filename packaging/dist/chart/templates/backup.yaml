@@ -7,7 +7,7 @@ metadata:
   labels: {{- include "pharos.labels" . | nindent 4 }}
 spec:
   replicas: 1
-  # A place has one writer.
+  # Only one process may write to a backup location at a time.
   strategy: {type: Recreate}
   selector:
     matchLabels: {{ toJson $labels }}

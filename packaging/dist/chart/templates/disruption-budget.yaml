@@ -1,4 +1,4 @@
-{{- /* With fewer than three members, no budget can keep the majority, and one would only block the drain of a node. */}}
+{{- /* With fewer than three members, a budget cannot preserve the quorum, and would only block node drains. */}}
 {{- if ge (int .Values.replicaCount) 3 }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget

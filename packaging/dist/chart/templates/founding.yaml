@@ -1,12 +1,13 @@
 {{- /*
-Members may found a cluster only while the ConfigMap NAME-founding exists. Later, a member without data that reaches
-no other one must wait: it would return under its old identity, without its log and its votes.
+Members may bootstrap a cluster only while the ConfigMap NAME-founding exists. Later, a member without data that cannot
+reach another member must wait. Otherwise it would return under its old identity, without its log and its votes.
 
-A hook creates the ConfigMap before an installation, unless volumes of an earlier one exist. When the cluster runs, a
-second hook of the same name replaces it and is deleted. After a failed installation, an upgrade takes this last step.
-An installation that doesn't found a cluster deletes the ConfigMap, which an earlier one that failed may have left.
+A hook creates the ConfigMap before an installation, unless volumes of an earlier installation exist. When the cluster
+is running, a second hook of the same name replaces the ConfigMap and is deleted. After a failed installation, an
+upgrade performs this last step. An installation that does not bootstrap a cluster deletes the ConfigMap, because an
+earlier, failed installation may have left it behind.
 
-With clusterState, the user sets the state in NAME-members instead. That is for tools that can't run these hooks.
+With clusterState, the user sets the state in NAME-members instead. This is for tools that cannot run these hooks.
 */}}
 {{- $name := include "pharos.fullname" . }}
 {{- $hasVolumes := false }}
@@ -16,9 +17,9 @@ With clusterState, the user sets the state in NAME-members instead. That is for 
 {{- $founds := and .Release.IsInstall (not .Values.clusterState) (not $hasVolumes) }}
 {{- $restores := and .Release.IsInstall .Values.restore.claim }}
 {{- if and $restores (eq .Values.clusterState "existing") }}
-{{- fail "the snapshot would be ignored, because clusterState is existing: restore with --set clusterState= (empty), or leave out restore.claim" }}
+{{- fail "the snapshot would be ignored, because clusterState is existing; restore with --set clusterState= (empty), or unset restore.claim" }}
 {{- else if and $restores $hasVolumes }}
-{{- fail (printf "the snapshot would be ignored, because volumes of an earlier cluster exist: delete all claims data-%s-N, or leave out restore.claim to continue that cluster" $name) }}
+{{- fail (printf "the snapshot would be ignored, because volumes of an earlier cluster exist; delete all PersistentVolumeClaims data-%s-N, or unset restore.claim to keep that cluster" $name) }}
 {{- end }}
 {{- if .Release.IsInstall }}
 ---

@@ -1,6 +1,6 @@
 {{- $name := include "pharos.fullname" . }}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- /* Only if it may be needed: the job needs a majority, and must not block an upgrade that is to repair the cluster. */}}
+{{- /* Run the job only if it may be needed: it requires a quorum, and must not block an upgrade that repairs the cluster. */}}
 {{- $mayShrink := or (not $running) (gt (int $running.spec.replicas) (int .Values.replicaCount)) }}
 {{- $isUpgrade := or .Release.IsUpgrade (eq .Values.clusterState "existing") }}
 {{- if or (eq .Values.shrinkJob "always") (and (eq .Values.shrinkJob "auto") $isUpgrade $mayShrink) }}
@@ -27,7 +27,7 @@ metadata:
     helm.sh/hook: post-install,post-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  # It fails until the cluster runs.
+  # The job fails until the cluster is running.
   backoffLimit: 10
   template:
     spec: {{- include "pharos.jobPod" (dict "root" . "script" "enable-auth") | nindent 6 }}

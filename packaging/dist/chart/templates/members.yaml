@@ -3,7 +3,7 @@
 {{- range $i := until (int .Values.replicaCount) }}
 {{- $members = append $members (printf "%s-%d=%s://%s-%d.%s:2380" $name $i (include "pharos.peerScheme" $) $name $i (include "pharos.domain" $)) }}
 {{- end }}
-# Only a member without data reads these, so a change needs no restart.
+# Only a member without data reads these variables, so a change needs no restart.
 apiVersion: v1
 kind: ConfigMap
 metadata:

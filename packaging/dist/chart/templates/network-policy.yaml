@@ -1,4 +1,4 @@
-{{- /* "helm upgrade --reuse-values" from an earlier chart doesn't have the default. */}}
+{{- /* "helm upgrade --reuse-values" from an earlier chart does not include the default value. */}}
 {{- if dig "enabled" true (.Values.networkPolicy | default dict) }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

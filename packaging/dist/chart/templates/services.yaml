@@ -1,5 +1,5 @@
 {{- $name := include "pharos.fullname" . -}}
-# For clients: only members that are ready.
+# The service for clients. It includes only the members that are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -12,7 +12,7 @@ spec:
   ports:
     - {name: client, port: 2379, targetPort: client}
 ---
-# The stable names of the members, which must find each other before they are ready.
+# Provides the stable host names of the members, which must find each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -49,10 +49,10 @@ env:
 {{- end }}
 
 {{- if not (or .Values.tls.peerSecret .Values.tls.insecurePeers) }}
-{{- fail "whatever reaches the peer port would control the cluster: set tls.peerSecret (see docs/operate/kubernetes.md), or tls.insecurePeers=true for a trial or a cluster that already runs without peer TLS" }}
+{{- fail "without peer TLS, any process that can reach the peer port can take control of the cluster; set tls.peerSecret (see docs/operate/kubernetes.md), or tls.insecurePeers=true for a trial or a cluster that already runs without peer TLS" }}
 {{- end }}
-{{- if and .Values.tls.clientCertAuth (not .Values.tls.clientSecret) }}{{ fail "tls.clientCertAuth needs tls.clientSecret" }}{{ end }}
-{{- if and .Release.IsInstall .Values.restore.file (not .Values.restore.claim) }}{{ fail "restore.file needs restore.claim" }}{{ end }}
+{{- if and .Values.tls.clientCertAuth (not .Values.tls.clientSecret) }}{{ fail "tls.clientCertAuth requires tls.clientSecret" }}{{ end }}
+{{- if and .Release.IsInstall .Values.restore.file (not .Values.restore.claim) }}{{ fail "restore.file requires restore.claim" }}{{ end }}
 {{- $name := include "pharos.fullname" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -62,9 +62,9 @@ metadata:
 spec:
   replicas: {{ .Values.replicaCount }}
   serviceName: {{ $name }}-headless
-  # No member is ready before a majority runs.
+  # No member is ready until a quorum of the pods is running.
   podManagementPolicy: Parallel
-  # The cluster's DNS may return a pod's old address for 30 seconds. A rolling update must not stop the next pod before.
+  # Kubernetes DNS may return a pod's old address for 30 seconds. A rolling update must wait this long between pods.
   minReadySeconds: 30
   selector:
     matchLabels: {{- include "pharos.selectorLabels" . | nindent 6 }}
@@ -101,7 +101,7 @@ spec:
             - {name: MOMENT, value: {{ .Values.restore.to | default "" | quote }}}
             - {name: LEASE_WAIT, value: {{ .Values.restore.leaseWait | default "60s" | quote }}}
             {{- if .Values.restore.claim }}
-            - {name: BACKUP, value: "/snapshots/{{ required "restore.claim needs restore.file" .Values.restore.file }}"}
+            - {name: BACKUP, value: "/snapshots/{{ required "restore.claim requires restore.file" .Values.restore.file }}"}
             {{- else }}
             {{- include "pharos.backupEnv" . | nindent 12 }}
             {{- end }}
@@ -123,7 +123,7 @@ spec:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
             - {name: metrics, containerPort: 2381}
-          # A member opens this port when it has reached a majority. A restart wouldn't make that faster.
+          # A member opens this port when it has reached a quorum. Restarting the member would not speed this up.
           startupProbe:
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 2

@@ -27,7 +27,7 @@ public final class ImageWriter {
 
     private ImageWriter() {}
 
-    /** Takes the folder with the staged files, the version, and the time of all files. */
+    /** Takes the directory with the staged files, the version, and the time of all files. */
     public static void main(String[] arguments)
             throws IOException, InterruptedException, InvalidImageReferenceException, RegistryException,
                     CacheDirectoryCreationException, ExecutionException {
@@ -54,14 +54,14 @@ public final class ImageWriter {
                         .setApplicationLayersCache(target.resolve("image-cache")));
     }
 
-    private static FileEntriesLayer layer(Path folder, String destination, Instant time) throws IOException {
+    private static FileEntriesLayer layer(Path directory, String destination, Instant time) throws IOException {
         FileEntriesLayer.Builder layer = FileEntriesLayer.builder();
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.skip(1).toList()) {
-                AbsoluteUnixPath path = AbsoluteUnixPath.get(destination).resolve(folder.relativize(file));
+                AbsoluteUnixPath path = AbsoluteUnixPath.get(destination).resolve(directory.relativize(file));
                 boolean isWritable = Set.of(DATA, "/tmp").contains(path.toString());
                 String mode = isWritable ? "775" : Files.isExecutable(file) ? "755" : "644";
-                // Group 0 is that of the random users of OpenShift.
+                // Group 0 is the group of the arbitrary user IDs that OpenShift assigns.
                 layer.addEntry(file, path, FilePermissions.fromOctalString(mode), time, isWritable ? "1001:0" : "0:0");
             }
         }
