@@ -222,7 +222,7 @@ groups:
             Delete keys and compact, or increase PHAROS_HEAP. To see who owns the keys, run:
             pharos top --once --sort keys
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosmemorynearlyfull
-      - alert: PharosCallsRefused
+      - alert: PharosCallsRejected
         expr: sum by (job) (rate(pharos_rejections_total[1m])) > 0
         for: 5m
         labels: {severity: warning}
@@ -231,7 +231,7 @@ groups:
             Calls are rejected because of a quota or lack of space.
             {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='rejected_1m'}))" $labels.job | query }}Most of the calls come from {{ . | first | label "tenant" }}.{{ end }}
           description: "Fix the client, or increase its quota. Run: pharos top --once --sort rejected"
-          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscallsrefused
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscallsrejected
       - alert: PharosLeasesLeak
         expr: |
           min by (job) (pharos_leases_without_keys)

@@ -122,16 +122,16 @@ tests:
       - {series: 'pharos_top_tenants{job="q",instance="c",measure="rejected_1m",tenant="user other"}', values: 9x31}
     alert_rule_test:
       - eval_time: 15m
-        alertname: PharosCallsRefused
+        alertname: PharosCallsRejected
         exp_alerts:
           - exp_labels: {job: p, severity: warning}
             exp_annotations:
               summary: Calls are rejected because of a quota or lack of space. Most of the calls come from user jobs.
               description: "Fix the client, or increase its quota. Run: pharos top --once --sort rejected"
-              runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscallsrefused
+              runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscallsrejected
     promql_expr_test:
       - {expr: *fired, eval_time: 4m30s, exp_samples: []}
-      - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosCallsRefused"}', value: 1}]}
+      - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosCallsRejected"}', value: 1}]}
   - interval: 30s
     input_series:
       - {series: 'pharos_leases_without_keys{job="p",instance="a"}', values: 10000x10 30000x20}

@@ -359,7 +359,7 @@ final class ConfigCommandsTest {
         Await.until(() -> cluster.run("config status orders")
                         .out()
                         .lines()
-                        .filter(line -> line.matches("orders .* 1 +refused +config/orders/days: days must.*"))
+                        .filter(line -> line.matches("orders .* 1 +rejected +config/orders/days: days must.*"))
                         .count()
                 == 2);
         Await.until(() -> {

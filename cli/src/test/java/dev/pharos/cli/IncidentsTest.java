@@ -162,7 +162,7 @@ final class IncidentsTest {
 
         awaitEnd("PharosStoreFilling");
         awaitEnd("PharosStoreNearlyFull");
-        assertThat(awaitProblem("PharosCallsRefused", "calls-rejected")
+        assertThat(awaitProblem("PharosCallsRejected", "calls-rejected")
                         .get("cause")
                         .getAsString())
                 .contains("user reports");

@@ -165,8 +165,8 @@ public final class Client implements AutoCloseable {
      * @hidden
      */
     @Internal
-    public boolean hasOwnCalls() {
-        return channel.hasOwnCalls();
+    public boolean supportsExtensions() {
+        return channel.supportsExtensions();
     }
 
     /**

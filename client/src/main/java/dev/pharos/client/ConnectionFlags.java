@@ -36,8 +36,7 @@ public final class ConnectionFlags {
 
     /** The flags that specify the addresses of the members. */
     public static final List<Definition> LOCATION = List.of(
-            new Definition(
-                    "endpoints", "URLS", "comma-separated URLs of the members (default: 127.0.0.1:2379)"),
+            new Definition("endpoints", "URLS", "comma-separated URLs of the members (default: 127.0.0.1:2379)"),
             new Definition("discovery-srv", "DOMAIN", "find the members in the SRV records of this domain"),
             new Definition("discovery-srv-name", "NAME", "suffix of the service name in the SRV query"),
             new Definition("insecure-discovery", "", "also use SRV records of members without TLS"));
@@ -63,9 +62,7 @@ public final class ConnectionFlags {
                                     "file with an auth token to use instead of --user; reread after a rejection"),
                             new Definition("auth-jwt-token", "TOKEN", "auth token to use instead of --user"),
                             new Definition(
-                                    "dial-timeout",
-                                    "TIME",
-                                    "timeout for a connection attempt or login (default: 2s)"),
+                                    "dial-timeout", "TIME", "timeout for a connection attempt or login (default: 2s)"),
                             new Definition("command-timeout", "TIME", "timeout for a request (default: 5s)")))
             .toList();
 
@@ -199,7 +196,7 @@ public final class ConnectionFlags {
         for (String scheme : acceptsPlaintext ? List.of("https", "http") : List.of("https")) {
             try {
                 String service = (scheme.equals("https") ? "_etcd-client-ssl" : "_etcd-client") + suffix;
-                for (SrvRecord srv : SrvResolver.fromSystemProperty().places(service)) {
+                for (SrvRecord srv : SrvResolver.fromSystemProperty().resolve(service)) {
                     found.add(new Member(scheme + "://" + srv.hostAndPort(), srv.priority(), srv.weight()));
                 }
             } catch (SrvResolver.SrvLookupException missing) {

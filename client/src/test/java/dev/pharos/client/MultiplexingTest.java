@@ -49,7 +49,7 @@ final class MultiplexingTest {
 
     private Client connect(ClientBuilder builder) {
         Client client = builder.endpoints(List.of(proxy.endpoint())).build();
-        Await.until("the stream is open", () -> client.kv().get("none").isEmpty() && client.hasOwnCalls());
+        Await.until("the stream is open", () -> client.kv().get("none").isEmpty() && client.supportsExtensions());
         return client;
     }
 
@@ -64,7 +64,8 @@ final class MultiplexingTest {
 
             assertThatThrownBy(put::join).hasCauseInstanceOf(CallOutcomeUnknownException.class);
             assertThat(client.kv().get("once").orElseThrow().version()).isEqualTo(1);
-            Await.until("another stream is open", () -> client.kv().get("none").isEmpty() && client.hasOwnCalls());
+            Await.until(
+                    "another stream is open", () -> client.kv().get("none").isEmpty() && client.supportsExtensions());
         }
     }
 
@@ -99,7 +100,7 @@ final class MultiplexingTest {
             assertThatThrownBy(() -> limited.kv().commit(read))
                     .isInstanceOf(CallOutcomeUnknownException.class)
                     .hasMessageContaining("100000");
-            assertThat(limited.kv().get("none").isEmpty() && limited.hasOwnCalls())
+            assertThat(limited.kv().get("none").isEmpty() && limited.supportsExtensions())
                     .isTrue();
         }
     }
@@ -155,7 +156,7 @@ final class MultiplexingTest {
             for (int call = 0; call < 20; call++) {
                 client.kv().get("none");
             }
-            assertThat(client.hasOwnCalls()).isFalse();
+            assertThat(client.supportsExtensions()).isFalse();
         }
     }
 
@@ -174,7 +175,7 @@ final class MultiplexingTest {
                 }
                 return count;
             });
-            Await.until(() -> client.kv().get("counted").isPresent() && client.hasOwnCalls());
+            Await.until(() -> client.kv().get("counted").isPresent() && client.supportsExtensions());
             cluster.member(0).stop();
             cluster.member(0).start();
             isRestarted.set(true);

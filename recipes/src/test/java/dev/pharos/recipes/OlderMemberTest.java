@@ -59,7 +59,7 @@ final class OlderMemberTest {
         LocalCluster cluster = resources.push(LocalCluster.start(folder, "--unsafe-no-fsync"));
         Client ofOlder = resources.push(Client.connect(startOlderMember(cluster.endpoint())));
         Client ofNewer = resources.push(Client.connect(cluster.endpoint()));
-        Await.until("the stream is open", () -> ofOlder.kv().get("none").isEmpty() && ofOlder.hasOwnCalls());
+        Await.until("the stream is open", () -> ofOlder.kv().get("none").isEmpty() && ofOlder.supportsExtensions());
 
         LockHandle first = lockOf(ofOlder).acquire(Await.TIMEOUT);
         CompletableFuture<LockHandle> second = lockOf(ofNewer).acquireAsync();

@@ -2,7 +2,7 @@ package dev.pharos.server;
 
 import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
-import dev.pharos.kvstore.backup.AccountsHistory;
+import dev.pharos.kvstore.backup.AuthHistory;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.operations.AutoMaintenance;
 import dev.pharos.kvstore.operations.AutoMaintenance.History;
@@ -68,7 +68,7 @@ record ClientApiFactory(
     }
 
     GrpcServerConfig createGrpc(
-            WatchHub watchHub, WebConsole console, RevisionTimeline timeline, AccountsHistory accounts, ServerLog log) {
+            WatchHub watchHub, WebConsole console, RevisionTimeline timeline, AuthHistory accounts, ServerLog log) {
         List<ServerServiceDefinition> definitions = new ArrayList<>(services.definitions());
         definitions.add(console.grpcService());
         definitions.add(new BackupService(

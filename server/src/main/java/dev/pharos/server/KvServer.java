@@ -9,7 +9,7 @@ import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.KvStateMachine;
 import dev.pharos.kvstore.apply.KvStateMachine.Listeners;
 import dev.pharos.kvstore.apply.ResponseHeaderFactory;
-import dev.pharos.kvstore.backup.AccountsHistory;
+import dev.pharos.kvstore.backup.AuthHistory;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.datadir.DataDir;
@@ -149,7 +149,7 @@ public final class KvServer implements AutoCloseable {
     private final Authenticator authenticator;
     private final Diagnostics diagnostics;
     private final ClientEndpoints clientEndpoints;
-    private final AccountsHistory accounts = new AccountsHistory();
+    private final AuthHistory accounts = new AuthHistory();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean removalReported = new AtomicBoolean();
 
@@ -181,7 +181,7 @@ public final class KvServer implements AutoCloseable {
         this.onFailure = onFailure;
         this.resources = resources;
         this.metrics = new ServerMetrics(options.service().http().metrics());
-        this.peerLimits = componentOptions.memory().peerMessages(OverloadLog.refusedConnections(log, "members"));
+        this.peerLimits = componentOptions.memory().peerMessages(OverloadLog.rejectedConnections(log, "members"));
         this.connectionLimits = new ConnectionLimits(componentOptions, metrics.connections(), log);
 
         DataDir dataDir =
@@ -412,7 +412,7 @@ public final class KvServer implements AutoCloseable {
                 membership,
                 peerClient,
                 authenticator,
-                componentOptions.memory().calls(OverloadLog.overdrafts(log, metrics.security().shareRejections)),
+                componentOptions.memory().calls(OverloadLog.shareRejections(log, metrics.security().shareRejections)),
                 observers.quotas(),
                 new TrafficMeter(System.nanoTime(), metrics.security().rejections::increment));
         GrpcServiceSet services =

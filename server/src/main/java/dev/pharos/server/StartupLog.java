@@ -53,7 +53,7 @@ final class StartupLog {
                             + " changes; use `pharos cluster recover` to prevent this")
                     .write();
         }
-        boolean hasData = dir.inspect() instanceof DataDirContent.Ours;
+        boolean hasData = dir.inspect() instanceof DataDirContent.PharosMember;
         log.info(hasData ? "server has already been initialized" : "Initialize and start etcd server")
                 .with("data-dir", dir.root().toString())
                 .with("dir-type", hasData ? "member" : "empty")

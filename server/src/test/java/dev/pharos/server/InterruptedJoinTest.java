@@ -59,7 +59,7 @@ class InterruptedJoinTest {
     /** Leaves the data of a first start that was interrupted after its first write. */
     private static void begin(LocalServer joining, LogIdentity identity) {
         Path folder = joining.dataDir().resolve("member");
-        try (MemberStorage storage = MemberStorage.inFolder(folder, WalOptions.defaults(), Runnable::run)) {
+        try (MemberStorage storage = MemberStorage.inDirectory(folder, WalOptions.defaults(), Runnable::run)) {
             assertThat(storage.create(identity).entries()).isEmpty();
         }
     }

@@ -123,7 +123,9 @@ public final class EtcdProxy implements AutoCloseable {
             @Override
             public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
                 // Pharos-specific methods would bypass the namespace and the views. Clients fall back on etcd's calls.
-                return fullName.startsWith(Multiplexing.OWN_METHODS) ? null : define(EtcdMethod.named(fullName));
+                return fullName.startsWith(Multiplexing.EXTENSION_METHOD_PREFIX)
+                        ? null
+                        : define(EtcdMethod.named(fullName));
             }
         };
         Server listener = ProxyListener.open(listenerOptions, memory, upstream.loop(), methods, this::page);

@@ -163,7 +163,7 @@ final class LocalWatchStream extends LocalCall {
                 check(request, feedKeys, 0, error == EtcdError.COMPACTED);
             } else if (error == EtcdError.PERMISSION_DENIED && !feedKeys.equals(keys)) {
                 check(request, keys, pastRevision, mayBeCompacted);
-            } else if (error != null && (error == EtcdError.PERMISSION_DENIED || error.wantsNewToken())) {
+            } else if (error != null && (error == EtcdError.PERMISSION_DENIED || error.requiresNewToken())) {
                 reject(newestHeader, GoStatusText.of(result.status()));
             } else if (result.status().getCode() == Status.Code.DEADLINE_EXCEEDED) {
                 interrupt("the cluster did not respond in time");

@@ -191,13 +191,13 @@ final class KeySelector {
             oversized.put(options.groupOf(pair.key()), SiteCopy.sizeOf(pair.key(), pair.value()));
             flaw = Optional.of("makes its service larger than a quarter of --import-max-bytes");
         } else {
-            flaw = findFlaw(options.registry().parse(pair.key()).orElseThrow(), pair.value());
+            flaw = findError(options.registry().parse(pair.key()).orElseThrow(), pair.value());
         }
         flaw.ifPresent(reason -> skip(pair, reason));
         return flaw.isEmpty();
     }
 
-    private Optional<String> findFlaw(ParsedKey key, Bytes value) {
+    private Optional<String> findError(ParsedKey key, Bytes value) {
         try {
             Object unused = switch (key.keyType()) {
                 case INSTANCE ->

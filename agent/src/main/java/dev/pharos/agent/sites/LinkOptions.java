@@ -32,7 +32,7 @@ public record LinkOptions(
                     "copies are never exported again; import the keys from their home site");
             reject(
                     prefix,
-                    List.of(registry.rootPrefix(), registry.folder() + "."),
+                    List.of(registry.rootPrefix(), registry.root() + "."),
                     "services are imported if they have the setting export=true");
             reject(prefix, COORDINATION, "a copy of a lock, an election or a queue cannot provide mutual exclusion");
         }

@@ -63,7 +63,7 @@ public final class SrvEndpointDiscovery {
     private void lookUp(String service, String scheme, List<String> found, List<String> failures) {
         try {
             // The host name ends with a dot, as in the output of etcd's tool.
-            resolver.places(service).forEach(record -> found.add(scheme + record.host() + ".:" + record.port()));
+            resolver.resolve(service).forEach(record -> found.add(scheme + record.host() + ".:" + record.port()));
         } catch (SrvLookupException lookupException) {
             failures.add(String.valueOf(lookupException.getMessage()));
         }

@@ -160,8 +160,9 @@ final class RenewalQueue {
 
     /** An expired auth token is not permanent, unless it happens twice in a row. */
     private boolean isPermanent(CallFailedException failure) {
-        boolean wantsNewToken = failure.error().filter(EtcdError::wantsNewToken).isPresent();
-        return !RetryPolicy.STREAM.retries(failure.status()) && !(wantsNewToken && failures == 0);
+        boolean requiresNewToken =
+                failure.error().filter(EtcdError::requiresNewToken).isPresent();
+        return !RetryPolicy.STREAM.retries(failure.status()) && !(requiresNewToken && failures == 0);
     }
 
     /**

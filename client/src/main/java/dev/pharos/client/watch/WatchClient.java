@@ -33,7 +33,7 @@ public final class WatchClient implements AutoCloseable {
     private volatile boolean isClosed;
 
     public WatchClient(ClusterChannel channel, AsyncKv kv, Namespace namespace, CallbackDispatcher dispatcher) {
-        this.stream = new ResumingWatchStream(channel, channel.mayUseOwnCalls());
+        this.stream = new ResumingWatchStream(channel, channel.mayUseExtensions());
         this.reader = new RangeSnapshotReader(kv, new KvRpc(channel), namespace);
         this.namespace = namespace;
         this.dispatcher = dispatcher;

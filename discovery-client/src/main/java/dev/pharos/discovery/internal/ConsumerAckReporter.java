@@ -109,7 +109,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
         this.client = client;
         this.channel = client.rpc().channel();
         this.sessions = sessions;
-        this.writesKeys = !channel.mayUseOwnCalls();
+        this.writesKeys = !channel.mayUseExtensions();
     }
 
     /** Starts to follow a service, and acknowledges this state of it. */
@@ -259,7 +259,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
     }
 
     private void send() {
-        if (stream == null && lease != 0 && !isPaused && channel.mayUseOwnCalls()) {
+        if (stream == null && lease != 0 && !isPaused && channel.mayUseExtensions()) {
             unsent.addAll(acks.keySet());
             stream = new AckStream();
         }
@@ -330,7 +330,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
         return switch (failure.code()) {
             case UNIMPLEMENTED, PERMISSION_DENIED, RESOURCE_EXHAUSTED -> true;
             case INVALID_ARGUMENT ->
-                failure.error().filter(EtcdError::wantsNewToken).isEmpty();
+                failure.error().filter(EtcdError::requiresNewToken).isEmpty();
             default -> false;
         };
     }

@@ -64,7 +64,7 @@ public final class RegistryAccess {
     /** Completes with false if the members report that no client watches a range with this key. Never fails. */
     public CompletableFuture<Boolean> isWatched(String key, Duration timeout) {
         ClusterChannel channel = client.rpc().channel();
-        if (!channel.mayUseOwnCalls() || timeout.isZero()) {
+        if (!channel.mayUseExtensions() || timeout.isZero()) {
             return CompletableFuture.completedFuture(true);
         }
         IsWatchedRequest request = IsWatchedRequest.newBuilder()

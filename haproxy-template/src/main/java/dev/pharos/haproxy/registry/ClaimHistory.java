@@ -61,7 +61,7 @@ final class ClaimHistory implements AutoCloseable {
     ClaimHistory(Client client, DiscoveryKeys keys, RegistryCacheFiles cacheFiles, Runnable whenChanged) {
         this.client = client;
         this.keys = keys;
-        this.prefix = keys.folder() + ".claims/";
+        this.prefix = keys.root() + ".claims/";
         this.cache = PrefixCache.open(client, prefix, cacheFiles.keys(prefix));
         cache.addListener(update -> whenChanged.run());
         // The cache only counts as ready after its listeners have got the first state.

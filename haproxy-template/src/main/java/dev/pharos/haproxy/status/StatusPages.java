@@ -33,12 +33,18 @@ public final class StatusPages {
                 "conflicts",
                 "Services that are denied a port, a host, a setting or an instance.",
                 report -> report.state().conflicts().size());
-        add("pinned", "1 from a rollback until resume.", report -> report.state().pinned().isPresent() ? 1 : 0);
+        add(
+                "pinned",
+                "1 from a rollback until resume.",
+                report -> report.state().pinned().isPresent() ? 1 : 0);
         addOfLast("generation", "Number of the latest generation.", last -> (double) last.generation());
         addOfLast("revision", "Registry revision of the latest generation.", last -> (double) last.revision());
         addOfLast("generation_time_seconds", "Unix time at which the latest generation was applied.", last ->
                 (double) last.at().getEpochSecond());
-        addOfLast("change_seconds", "Duration of the latest change.", last -> last.took().toNanos() / 1e9);
+        addOfLast(
+                "change_seconds",
+                "Duration of the latest change.",
+                last -> last.took().toNanos() / 1e9);
     }
 
     private void add(String name, String help, ToDoubleFunction<StatusReport> value) {

@@ -82,7 +82,7 @@ public final class AppliedResult {
     /** Whether the command was rejected because its credentials were missing or outdated. */
     public boolean needsNewCredentials() {
         return error instanceof RequestRejectedException rejected
-                && rejected.error().wantsNewToken();
+                && rejected.error().requiresNewToken();
     }
 
     public boolean isRejected() {

@@ -26,11 +26,11 @@ public final class BackupFeed {
     private static final int RECORD_BYTES = 100;
 
     private final RowReader rows;
-    private final AccountsHistory accounts;
+    private final AuthHistory accounts;
     private final BackupPosition present;
 
     /** @param rows a snapshot of a store that has all acknowledged changes */
-    public BackupFeed(RowReader rows, long clusterId, AccountsHistory accounts) {
+    public BackupFeed(RowReader rows, long clusterId, AuthHistory accounts) {
         this.accounts = accounts;
         this.rows = rows;
         long revision = MetaRow.REVISION.get(rows, 1);
@@ -40,7 +40,7 @@ public final class BackupFeed {
                 .setChecksum(checksum(revision))
                 .setAppliedIndex(
                         new AppliedStateReader(rows).applied().applied().index())
-                .setAccountsVersion(AccountsHistory.version(name -> rows.get(ColumnFamily.AUTH, name)))
+                .setAccountsVersion(AuthHistory.version(name -> rows.get(ColumnFamily.AUTH, name)))
                 .build();
     }
 
@@ -73,12 +73,12 @@ public final class BackupFeed {
                             "the changes after revision " + from.getRevision() + " have been compacted");
         }
         Changes.Builder changes = Changes.newBuilder().setFrom(from);
-        Optional<AccountsHistory.Change> change = accounts.next(from.getAccountsVersion(), present.getAccountsVersion())
+        Optional<AuthHistory.Change> change = accounts.next(from.getAccountsVersion(), present.getAccountsVersion())
                 .filter(next -> next.revision() >= from.getRevision() + Math.min(1, from.getSub()));
         changes.setAccountsUnsure(present.getAccountsVersion() != from.getAccountsVersion()
                 && change.filter(next -> next.follows() <= from.getAccountsVersion())
                         .isEmpty());
-        long through = change.map(AccountsHistory.Change::revision).orElse(present.getRevision());
+        long through = change.map(AuthHistory.Change::revision).orElse(present.getRevision());
         Optional<SubRevision> rest = addRecords(changes, through);
         if (rest.isPresent()) {
             return changes.setMore(true)
@@ -89,7 +89,7 @@ public final class BackupFeed {
             AuthState state = change.get().state();
             return changes.setMore(true)
                     .setAccounts(toMessage(state))
-                    .setTo(at(through, AccountsHistory.version(state))
+                    .setTo(at(through, AuthHistory.version(state))
                             .setMillis(change.get().millis()));
         }
         if (present.getAccountsVersion() != from.getAccountsVersion()) {

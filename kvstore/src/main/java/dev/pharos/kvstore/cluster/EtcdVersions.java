@@ -56,7 +56,7 @@ public final class EtcdVersions {
     }
 
     /** Returns why this server can't be a member of a cluster with this version, and what to do. */
-    public static Optional<String> findJoinObstacle(String clusterVersion) {
+    public static Optional<String> findIncompatibility(String clusterVersion) {
         String problem = "the cluster version is " + minor(clusterVersion);
         if (isTooNew(clusterVersion)) {
             return Optional.of(

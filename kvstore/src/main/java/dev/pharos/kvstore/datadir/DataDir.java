@@ -6,7 +6,7 @@ import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.backend.BackendException;
 import dev.pharos.kvstore.bbolt.BoltDatabase.BoltDatabaseException;
 import dev.pharos.kvstore.datadir.DataDirContent.Broken;
-import dev.pharos.kvstore.datadir.DataDirContent.OfEtcd;
+import dev.pharos.kvstore.datadir.DataDirContent.EtcdMember;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
 import dev.pharos.raft.storage.SegmentFinder;
 import dev.pharos.raft.storage.SegmentName;
@@ -230,7 +230,7 @@ public final class DataDir {
     }
 
     private void requireUsable(DataDirContent content) {
-        if (content instanceof OfEtcd) {
+        if (content instanceof EtcdMember) {
             throw new UnusableDataDirException(root + " belongs to an etcd member, and must be converted first");
         }
         if (content instanceof Broken broken) {

@@ -12,7 +12,7 @@ public sealed interface DataDirContent {
     record Empty() implements DataDirContent {}
 
     /** A member of Pharos. */
-    record Ours() implements DataDirContent {}
+    record PharosMember() implements DataDirContent {}
 
     /**
      * The result of {@code snapshot restore} of etcd's tools, on which no etcd has been started.
@@ -28,7 +28,7 @@ public sealed interface DataDirContent {
     }
 
     /** A member of etcd, which must be converted first. */
-    record OfEtcd() implements DataDirContent {}
+    record EtcdMember() implements DataDirContent {}
 
     /**
      * Inconsistent or damaged content.

@@ -12,8 +12,8 @@ import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.datadir.DataDirContent.Broken;
 import dev.pharos.kvstore.datadir.DataDirContent.Empty;
-import dev.pharos.kvstore.datadir.DataDirContent.OfEtcd;
-import dev.pharos.kvstore.datadir.DataDirContent.Ours;
+import dev.pharos.kvstore.datadir.DataDirContent.EtcdMember;
+import dev.pharos.kvstore.datadir.DataDirContent.PharosMember;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
 import dev.pharos.raft.codec.MalformedRecordException;
 import dev.pharos.raft.codec.MembershipChangeCodec;
@@ -127,13 +127,13 @@ final class DataDirInspector {
 
     private DataDirContent withoutDatabase(List<SegmentName> segments) {
         if (hasStore) {
-            return new Ours();
+            return new PharosMember();
         }
         // The log is created before the store; at that point, it contains only the initial members.
         boolean isFirstStart = snapshots.stored().isEmpty()
                 && FirstSegmentSummary.of(logDisk, segments).isUnfinished();
         return isFirstStart
-                ? new Ours()
+                ? new PharosMember()
                 : new Broken("there is a Raft log in " + dir.log() + ", but the store " + dir.store() + " is missing");
     }
 
@@ -153,7 +153,7 @@ final class DataDirInspector {
                     + " contains only the initial members and no snapshot: a restore was interrupted, or etcd"
                     + " was stopped during its first start; restore the backup again into a new directory");
         }
-        return new OfEtcd();
+        return new EtcdMember();
     }
 
     /**

@@ -94,7 +94,7 @@ public final class EtcdTakeover {
 
     private void run() throws IOException {
         dir.completeReplacement();
-        if (!(dir.inspect() instanceof DataDirContent.OfEtcd)) {
+        if (!(dir.inspect() instanceof DataDirContent.EtcdMember)) {
             return;
         }
         requireConvertible();
@@ -131,7 +131,7 @@ public final class EtcdTakeover {
             String version = EtcdDatabaseImporter.clusterVersion(db);
             if (EtcdVersions.isTooNew(version) && members(db).size() > 1) {
                 throw new IllegalArgumentException("nothing was changed, so you can start etcd again; "
-                        + EtcdVersions.findJoinObstacle(version).orElseThrow());
+                        + EtcdVersions.findIncompatibility(version).orElseThrow());
             }
         }
     }
@@ -247,7 +247,7 @@ public final class EtcdTakeover {
                 log.hardState().term(),
                 log.hardState().vote(),
                 Math.max(index, log.hardState().commit()));
-        try (MemberStorage storage = MemberStorage.inFolder(draft.member(), WalOptions.defaults(), Runnable::run)) {
+        try (MemberStorage storage = MemberStorage.inDirectory(draft.member(), WalOptions.defaults(), Runnable::run)) {
             WriteAheadLog created = storage.create(log.identity()).log();
             if (index == 0) {
                 created.persist(List.of(WalWrite.of(state, rest)));

@@ -48,7 +48,7 @@ public record StoppedMember(
         if (content instanceof DataDirContent.RestoredFromBackup) {
             throw new IllegalStateException(dir.root() + " has already been recovered or restored; start the member");
         }
-        if (!(content instanceof DataDirContent.Ours)) {
+        if (!(content instanceof DataDirContent.PharosMember)) {
             throw new UnusableDataDirException(
                     content instanceof DataDirContent.Broken broken
                             ? broken.reason()

@@ -36,7 +36,7 @@ public final class LeaseOperations {
     public static final long NO_SUCH_LEASE = -1;
 
     /** Returned instead of a TTL for a lease that must be renewed in a separate request. */
-    public static final long RENEW_ALONE = -1;
+    public static final long RENEW_SEPARATELY = -1;
 
     private final MemberContext member;
     private final LeaseStore leases;
@@ -84,7 +84,7 @@ public final class LeaseOperations {
     }
 
     /** Like {@link #renew}, but may wait some milliseconds to be batched with other renewals, which is much cheaper. */
-    public CompletionStage<LeaseKeepAliveResponse> renewSoon(long id) {
+    public CompletionStage<LeaseKeepAliveResponse> renewBatched(long id) {
         if (member.reads().isImmediate()) {
             return renew(id);
         }
@@ -95,7 +95,7 @@ public final class LeaseOperations {
                 id,
                 batcher.renew(id)
                         .thenCompose(ttl ->
-                                ttl == RENEW_ALONE ? renewUnbatched(id) : CompletableFuture.completedFuture(ttl)));
+                                ttl == RENEW_SEPARATELY ? renewUnbatched(id) : CompletableFuture.completedFuture(ttl)));
     }
 
     private static CompletionStage<LeaseKeepAliveResponse> respond(
@@ -118,7 +118,7 @@ public final class LeaseOperations {
                 () -> renewAllAsLeader(ids), remote -> leader.client().renewAll(remote, ids));
     }
 
-    /** Like {@link #renewAsLeader}, but with {@link #RENEW_ALONE} for a lease that would make the others wait. */
+    /** Like {@link #renewAsLeader}, but with {@link #RENEW_SEPARATELY} for a lease that would make the others wait. */
     public CompletionStage<List<Long>> renewAllAsLeader(List<Long> ids) {
         ids.forEach(leases::extendForRenewal);
         return member.reads().confirm().thenApply(confirmed -> {
@@ -126,8 +126,8 @@ public final class LeaseOperations {
                 throw new RequestRejectedException(EtcdError.NOT_PRIMARY_LESSOR);
             }
             return ids.stream()
-                    .map(id -> renewals.renew(id).toCompletableFuture().exceptionally(failure -> RENEW_ALONE))
-                    .map(ttl -> countRenewal(ttl.getNow(RENEW_ALONE)))
+                    .map(id -> renewals.renew(id).toCompletableFuture().exceptionally(failure -> RENEW_SEPARATELY))
+                    .map(ttl -> countRenewal(ttl.getNow(RENEW_SEPARATELY)))
                     .toList();
         });
     }

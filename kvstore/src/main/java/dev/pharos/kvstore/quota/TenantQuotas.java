@@ -66,7 +66,7 @@ public final class TenantQuotas implements ChangeBatchListener {
     private record Accounts(Map<Subject, QuotaAccount> all, PrefixMap<QuotaAccount> ofPrefixes) {}
 
     /** A quota, and how much of its bytes, keys and leases is used. */
-    public record Standing(Quota quota, Map<Limit, Long> used) {}
+    public record QuotaUsage(Quota quota, Map<Limit, Long> used) {}
 
     /** Reads the quotas. Register this object for the store's changes before more entries are applied. */
     public TenantQuotas(Supplier<ReplicatedState> state, LongSupplier nanoClock) {
@@ -308,19 +308,19 @@ public final class TenantQuotas implements ChangeBatchListener {
     }
 
     /** Returns all quotas, in the order of their keys. */
-    public List<Standing> list() {
+    public List<QuotaUsage> list() {
         // A client that changes a quota receives its response before the listeners run.
         reload();
         return accounts.all().values().stream().map(this::standingOf).toList();
     }
 
-    private synchronized Standing standingOf(QuotaAccount account) {
+    private synchronized QuotaUsage standingOf(QuotaAccount account) {
         Map<Limit, Long> used = new HashMap<>();
         for (Limit limit : List.of(Limit.BYTES, Limit.KEYS, Limit.LEASES)) {
             if (account.quota().limits().containsKey(limit)) {
                 used.put(limit, account.used(limit, state.get()));
             }
         }
-        return new Standing(account.quota(), used);
+        return new QuotaUsage(account.quota(), used);
     }
 }

@@ -124,7 +124,7 @@ final class MemberUnderTest implements AutoCloseable {
         if (Files.exists(root.resolve("member"))) {
             return;
         }
-        try (MemberStorage storage = MemberStorage.inFolder(root.resolve("member"), SMALL_LOG, Runnable::run)) {
+        try (MemberStorage storage = MemberStorage.inDirectory(root.resolve("member"), SMALL_LOG, Runnable::run)) {
             storage.create(new LogIdentity(2, 0xc1));
         }
     }

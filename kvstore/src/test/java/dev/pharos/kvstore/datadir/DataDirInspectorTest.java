@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.kvstore.backup.FilledStore;
 import dev.pharos.kvstore.datadir.DataDirContent.Broken;
 import dev.pharos.kvstore.datadir.DataDirContent.Empty;
-import dev.pharos.kvstore.datadir.DataDirContent.OfEtcd;
-import dev.pharos.kvstore.datadir.DataDirContent.Ours;
+import dev.pharos.kvstore.datadir.DataDirContent.EtcdMember;
+import dev.pharos.kvstore.datadir.DataDirContent.PharosMember;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
 import dev.pharos.raft.model.Membership;
 import java.io.IOException;
@@ -93,7 +93,7 @@ class DataDirInspectorTest {
     void a_log_and_a_store_belong_to_a_pharos_member() {
         restored.make().run();
         putStore();
-        assertThat(dir.inspect()).isInstanceOf(Ours.class);
+        assertThat(dir.inspect()).isInstanceOf(PharosMember.class);
     }
 
     @Test
@@ -103,9 +103,9 @@ class DataDirInspectorTest {
         }
         assertThat(dir.inspect()).isInstanceOf(Empty.class);
         restored.makeFounders();
-        assertThat(dir.inspect()).isInstanceOf(Ours.class);
+        assertThat(dir.inspect()).isInstanceOf(PharosMember.class);
         DurableDirectories.remove(dir.store());
-        assertThat(dir.inspect()).isInstanceOf(Ours.class);
+        assertThat(dir.inspect()).isInstanceOf(PharosMember.class);
     }
 
     @Test
@@ -118,7 +118,7 @@ class DataDirInspectorTest {
         assertThat(((Broken) content).reason()).contains("is missing in " + wrong.log(), "start without --wal-dir");
 
         Files.move(dir.log(), folder.resolve("wal"));
-        assertThat(wrong.inspect()).isInstanceOf(Ours.class);
+        assertThat(wrong.inspect()).isInstanceOf(PharosMember.class);
         assertThat(broken()).contains("is missing in " + dir.log(), "pass it with --wal-dir");
     }
 
@@ -158,7 +158,7 @@ class DataDirInspectorTest {
         restored.make().run();
         putDatabase();
         Map<String, Integer> before = DirectoryContentHash.of(root);
-        assertThat(dir.inspect()).isInstanceOf(OfEtcd.class);
+        assertThat(dir.inspect()).isInstanceOf(EtcdMember.class);
         assertThatThrownBy(() -> dir.lock(Duration.ZERO, FilledStore.LITTLE_MEMORY))
                 .isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining(root.toString())

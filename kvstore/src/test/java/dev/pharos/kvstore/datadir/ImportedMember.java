@@ -9,7 +9,7 @@ import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backup.FilledStore;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.MemberJson;
-import dev.pharos.kvstore.datadir.DataDirContent.Ours;
+import dev.pharos.kvstore.datadir.DataDirContent.PharosMember;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
 import dev.pharos.raft.codec.MembershipCodec;
 import dev.pharos.raft.codec.ProtoReader;
@@ -33,7 +33,7 @@ final class ImportedMember {
         DataDirContent before = dir.inspect();
         try (DiskLock lock = dir.lock(Duration.ZERO, FilledStore.LITTLE_MEMORY)) {
             assertThat(lock).isNotNull();
-            assertThat(dir.inspect()).isInstanceOf(Ours.class);
+            assertThat(dir.inspect()).isInstanceOf(PharosMember.class);
             assertThat(dir.database()).doesNotExist();
             assertThat(dir.unfinishedStore()).doesNotExist();
             if (before instanceof RestoredFromBackup restored) {

@@ -8,8 +8,8 @@ import dev.pharos.kvstore.backup.FilledStore;
 import dev.pharos.kvstore.backup.RealEtcd;
 import dev.pharos.kvstore.bbolt.BoltTestFiles;
 import dev.pharos.kvstore.cluster.ClusterMember;
-import dev.pharos.kvstore.datadir.DataDirContent.OfEtcd;
-import dev.pharos.kvstore.datadir.DataDirContent.Ours;
+import dev.pharos.kvstore.datadir.DataDirContent.EtcdMember;
+import dev.pharos.kvstore.datadir.DataDirContent.PharosMember;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.raft.model.EntryId;
@@ -111,7 +111,7 @@ class RealRestoreTest {
                         org.assertj.core.groups.Tuple.tuple("m", List.of(peerUrl)),
                         org.assertj.core.groups.Tuple.tuple("n", List.of(other)));
         ImportedMember.start(dir()).close();
-        assertThat(dir().inspect()).isInstanceOf(Ours.class);
+        assertThat(dir().inspect()).isInstanceOf(PharosMember.class);
     }
 
     @Test
@@ -121,7 +121,7 @@ class RealRestoreTest {
         RestoredFromBackup restored = (RestoredFromBackup) dir().inspect();
         ImportedMember.start(dir()).close();
         assertThat(SingleRaftNode.commitOn(dir(), restored)).isEqualTo(new EntryId(2, 3));
-        assertThat(dir().inspect()).isInstanceOf(Ours.class);
+        assertThat(dir().inspect()).isInstanceOf(PharosMember.class);
         ImportedMember.start(dir()).close();
     }
 
@@ -154,7 +154,7 @@ class RealRestoreTest {
 
     private static void assertRejected(DataDir dir) {
         Map<String, Integer> before = DirectoryContentHash.of(dir.root());
-        assertThat(dir.inspect()).isInstanceOf(OfEtcd.class);
+        assertThat(dir.inspect()).isInstanceOf(EtcdMember.class);
         assertThatThrownBy(() -> dir.lock(Duration.ZERO, FilledStore.LITTLE_MEMORY))
                 .isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("belongs to an etcd");

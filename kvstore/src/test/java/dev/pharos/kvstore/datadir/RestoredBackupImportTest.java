@@ -12,7 +12,7 @@ import dev.pharos.kvstore.bbolt.BucketRows;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.datadir.DataDir.RestoredBackupImport;
 import dev.pharos.kvstore.datadir.DataDir.RestoredBackupImport.Step;
-import dev.pharos.kvstore.datadir.DataDirContent.Ours;
+import dev.pharos.kvstore.datadir.DataDirContent.PharosMember;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.wire.value.Bytes;
@@ -171,7 +171,8 @@ class RestoredBackupImportTest {
                 }
             });
             assertThatThrownBy(dying::run).isInstanceOf(Killed.class);
-            assertThat(dir.inspect()).isInstanceOf(last == Step.DATABASE_ASIDE ? Ours.class : RestoredFromBackup.class);
+            assertThat(dir.inspect())
+                    .isInstanceOf(last == Step.DATABASE_ASIDE ? PharosMember.class : RestoredFromBackup.class);
             try (FilledStore imported = ImportedMember.start(dir)) {
                 assertSame(imported, source);
             }

@@ -112,7 +112,7 @@ public final class RestoredDataDir {
     }
 
     private MemberStorage open() {
-        return MemberStorage.inFolder(root.resolve("member"), SMALL, Runnable::run);
+        return MemberStorage.inDirectory(root.resolve("member"), SMALL, Runnable::run);
     }
 
     private List<Entry> founders() {

@@ -86,7 +86,10 @@ final class SingleMemberCluster implements AutoCloseable {
                 List.of(new Step(StepKind.ADD_VOTER, ID)),
                 Payload.utf8(MemberJson.write(ClusterMember.voter(ID, List.of("http://localhost:1")))));
         this.node = RaftNode.builder(
-                        ID, machine, MemberStorage.inFolder(home, WalOptions.defaults(), Runnable::run), new Nowhere())
+                        ID,
+                        machine,
+                        MemberStorage.inDirectory(home, WalOptions.defaults(), Runnable::run),
+                        new Nowhere())
                 .founding(List.of(founder))
                 .tickInterval(Duration.ofMillis(10))
                 .options(RaftOptions.defaults().with(new Timing(NEVER_BY_ITSELF, 1, PreVote.ON)))

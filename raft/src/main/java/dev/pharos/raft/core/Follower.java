@@ -10,7 +10,7 @@ import dev.pharos.raft.model.Envelope;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Proposal;
 import dev.pharos.raft.model.RaftEvent.ImpossibleMessage;
-import dev.pharos.raft.model.RaftEvent.MembershipTaken;
+import dev.pharos.raft.model.RaftEvent.MembershipChanged;
 import dev.pharos.raft.model.RaftMessage.Append;
 import dev.pharos.raft.model.RaftMessage.AppendAccepted;
 import dev.pharos.raft.model.RaftMessage.AppendRejected;
@@ -251,7 +251,7 @@ final class Follower extends RaftRole {
             log.install(snapshot);
             if (!snapshot.membership().equals(state.membership())) {
                 state.changeMembership(snapshot.membership());
-                state.outbox.addEvent(new MembershipTaken(snapshot.membership()));
+                state.outbox.addEvent(new MembershipChanged(snapshot.membership()));
             }
             accept(install.from(), at.index());
         }

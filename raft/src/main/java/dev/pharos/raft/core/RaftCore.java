@@ -12,8 +12,8 @@ import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Proposal;
 import dev.pharos.raft.model.RaftEvent.ImpossibleMessage;
-import dev.pharos.raft.model.RaftEvent.MembershipTaken;
-import dev.pharos.raft.model.RaftEvent.RoleTaken;
+import dev.pharos.raft.model.RaftEvent.MembershipChanged;
+import dev.pharos.raft.model.RaftEvent.RoleChanged;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Append;
 import dev.pharos.raft.model.RaftMessage.AppendAccepted;
@@ -78,7 +78,7 @@ public final class RaftCore {
     private final TermFilter termFilter;
     private final ReadyBuilder readyBuilder;
     private RaftRole role;
-    private RoleTaken lastReported;
+    private RoleChanged lastReported;
 
     public RaftCore(Start start) {
         Invariant.check(start.self() != 0, "a member ID is not 0");
@@ -194,7 +194,7 @@ public final class RaftCore {
     private void takeMembership(Membership membership) {
         if (!membership.equals(state.membership())) {
             state.changeMembership(membership);
-            state.outbox.addEvent(new MembershipTaken(membership));
+            state.outbox.addEvent(new MembershipChanged(membership));
             enter(role.onMembershipChanged());
         }
     }
@@ -284,15 +284,15 @@ public final class RaftCore {
     }
 
     private void reportRoleChange() {
-        RoleTaken current = describeRole();
+        RoleChanged current = describeRole();
         if (!current.equals(lastReported)) {
             lastReported = current;
             state.outbox.addEvent(current);
         }
     }
 
-    private RoleTaken describeRole() {
-        return new RoleTaken(role.name(), state.vote.term(), role.leader());
+    private RoleChanged describeRole() {
+        return new RoleChanged(role.name(), state.vote.term(), role.leader());
     }
 
     public RaftStatus status() {

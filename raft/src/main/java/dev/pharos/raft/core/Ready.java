@@ -21,7 +21,7 @@ public record Ready(
         Optional<Snapshot> restore,
         List<Entry> committed,
         List<ReadGrant> reads,
-        List<DiskReadRequest> recalls,
+        List<DiskReadRequest> diskReads,
         List<RaftEvent> events) {
 
     /**
@@ -50,7 +50,7 @@ public record Ready(
                 && restore.isEmpty()
                 && committed.isEmpty()
                 && reads.isEmpty()
-                && recalls.isEmpty()
+                && diskReads.isEmpty()
                 && events.isEmpty();
     }
 }

@@ -3,10 +3,10 @@ package dev.pharos.raft.model;
 /** An event that the core reports to observers and metrics. The protocol doesn't depend on it. */
 public sealed interface RaftEvent {
     /** The member changed its role, or follows another leader (0 if none is known). */
-    record RoleTaken(RoleName role, long term, long leader) implements RaftEvent {}
+    record RoleChanged(RoleName role, long term, long leader) implements RaftEvent {}
 
     /** This membership is now in effect. */
-    record MembershipTaken(Membership membership) implements RaftEvent {}
+    record MembershipChanged(Membership membership) implements RaftEvent {}
 
     /** A leader stepped down because it didn't hear from a majority for an election timeout. */
     record QuorumLost(long term) implements RaftEvent {}

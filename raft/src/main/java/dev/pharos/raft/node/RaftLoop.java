@@ -16,7 +16,7 @@ import dev.pharos.raft.log.RaftLog;
 import dev.pharos.raft.model.EntryType;
 import dev.pharos.raft.model.Proposal;
 import dev.pharos.raft.model.RaftEvent;
-import dev.pharos.raft.model.RaftEvent.RoleTaken;
+import dev.pharos.raft.model.RaftEvent.RoleChanged;
 import dev.pharos.raft.model.RaftEvent.SnapshotOutdated;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Forward;
@@ -126,7 +126,7 @@ final class RaftLoop extends MailboxActor<LoopInput> {
         appendListener.afterAppend(
                 ready.write().map(Ready.Write::entries).orElse(List.of()),
                 core.log().applied());
-        ready.recalls().forEach(reader::read);
+        ready.diskReads().forEach(reader::read);
         ready.restore().ifPresent(applier::restore);
         if (!ready.committed().isEmpty()) {
             applier.apply(ready.committed());
@@ -159,7 +159,7 @@ final class RaftLoop extends MailboxActor<LoopInput> {
     }
 
     private void publishEvent(RaftEvent event) {
-        if (event instanceof RoleTaken) {
+        if (event instanceof RoleChanged) {
             reads.leaderChanged();
         } else if (event instanceof SnapshotOutdated) {
             applier.takeSnapshot();

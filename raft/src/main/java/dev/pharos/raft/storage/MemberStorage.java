@@ -30,7 +30,7 @@ public final class MemberStorage implements AutoCloseable {
     }
 
     /** Uses the directories {@code wal} and {@code snap} in {@code root}, and creates them if necessary. */
-    public static MemberStorage inFolder(Path root, WalOptions options, Executor background) {
+    public static MemberStorage inDirectory(Path root, WalOptions options, Executor background) {
         return on(FileSystemDisk.at(root.resolve("wal")), FileSystemDisk.at(root.resolve("snap")), options, background);
     }
 

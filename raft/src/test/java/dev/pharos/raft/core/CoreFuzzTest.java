@@ -54,7 +54,7 @@ class CoreFuzzTest {
         private final RaftCore core;
         private final Deque<Long> writes = new ArrayDeque<>();
         private final Deque<List<Entry>> applying = new ArrayDeque<>();
-        private final ArrayDeque<Ready.DiskReadRequest> recalls = new ArrayDeque<>();
+        private final ArrayDeque<Ready.DiskReadRequest> diskReads = new ArrayDeque<>();
         private final List<String> story = new ArrayList<>();
         private long restoring;
 
@@ -166,7 +166,7 @@ class CoreFuzzTest {
         private void takeReady() {
             Ready ready = core.ready();
             ready.write().ifPresent(write -> writes.add(write.number()));
-            recalls.addAll(ready.recalls());
+            diskReads.addAll(ready.diskReads());
             ready.restore().ifPresent(snapshot -> restoring = snapshot.at().index());
             if (!ready.committed().isEmpty()) {
                 applying.add(ready.committed());
@@ -180,8 +180,8 @@ class CoreFuzzTest {
         }
 
         private void completeRecall() {
-            if (!recalls.isEmpty()) {
-                Ready.DiskReadRequest readRequest = recalls.remove();
+            if (!diskReads.isEmpty()) {
+                Ready.DiskReadRequest readRequest = diskReads.remove();
                 EntrySpan span = readRequest.span();
                 long last = Math.min(span.last(), span.first() + random.nextInt(4) - 1);
                 core.entriesRead(

@@ -8,7 +8,7 @@ import dev.pharos.raft.model.Envelope;
 import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.RaftEvent;
-import dev.pharos.raft.model.RaftEvent.RoleTaken;
+import dev.pharos.raft.model.RaftEvent.RoleChanged;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.VoteResponse.Verdict;
 import dev.pharos.raft.model.RoleName;
@@ -69,7 +69,7 @@ final class ExpectedReady {
                     all.restore().or(part::restore),
                     either(all.committed(), part.committed()),
                     either(all.reads(), part.reads()),
-                    either(all.recalls(), part.recalls()),
+                    either(all.diskReads(), part.diskReads()),
                     either(all.events(), part.events()));
         }
         return all;
@@ -96,8 +96,8 @@ final class ExpectedReady {
         return new Write(write.number(), write.hardState(), write.entries(), Optional.of(snapshot), write.sendAfter());
     }
 
-    static RoleTaken role(RoleName role, long term, long leader) {
-        return new RoleTaken(role, term, leader);
+    static RoleChanged role(RoleName role, long term, long leader) {
+        return new RoleChanged(role, term, leader);
     }
 
     static Envelope to(long member, long term) {

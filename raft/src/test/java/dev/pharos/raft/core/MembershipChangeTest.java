@@ -19,7 +19,7 @@ import dev.pharos.raft.model.MembershipChange.StepKind;
 import dev.pharos.raft.model.MembershipChange.Transition;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Proposal;
-import dev.pharos.raft.model.RaftEvent.MembershipTaken;
+import dev.pharos.raft.model.RaftEvent.MembershipChanged;
 import dev.pharos.raft.model.RoleName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -56,7 +56,7 @@ class MembershipChangeTest {
         assertThat(driver.ready())
                 .isEqualTo(ExpectedReady.all(
                         ExpectedReady.now(ExpectedReady.append(4, 1, new EntryId(1, 2), 2)),
-                        ExpectedReady.told(new MembershipTaken(FOUR))));
+                        ExpectedReady.told(new MembershipChanged(FOUR))));
         driver.core().membershipApplied(FOUR);
         assertThat(driver.ready()).isEqualTo(ExpectedReady.NOTHING);
     }
@@ -123,7 +123,7 @@ class MembershipChangeTest {
                                 ExpectedReady.append(3, 1, new EntryId(1, 2), 2, leave),
                                 ExpectedReady.append(4, 1, new EntryId(1, 2), 2, leave)),
                         ExpectedReady.write(ExpectedReady.with(ExpectedReady.write(4, new HardState(1, 1, 2)), leave)),
-                        ExpectedReady.told(new MembershipTaken(joint(MemberSet.of(1, 2, 4), LeaveMode.AUTOMATIC)))));
+                        ExpectedReady.told(new MembershipChanged(joint(MemberSet.of(1, 2, 4), LeaveMode.AUTOMATIC)))));
     }
 
     @Test
@@ -192,7 +192,7 @@ class MembershipChangeTest {
         driver.core().membershipApplied(Membership.ofVoters(2, 3));
         assertThat(driver.ready())
                 .isEqualTo(ExpectedReady.told(
-                        new MembershipTaken(Membership.ofVoters(2, 3)), ExpectedReady.role(RoleName.FOLLOWER, 1, 0)));
+                        new MembershipChanged(Membership.ofVoters(2, 3)), ExpectedReady.role(RoleName.FOLLOWER, 1, 0)));
         driver.core().applied(2);
         driver.tick(3 * CoreTestDriver.ELECTION_TICKS);
         assertThat(driver.ready()).isEqualTo(ExpectedReady.NOTHING);
@@ -221,7 +221,7 @@ class MembershipChangeTest {
     void follower_adopts_the_applied_membership() {
         CoreTestDriver follower = EMPTY.followerOfTwo();
         follower.core().membershipApplied(FOUR);
-        assertThat(follower.ready()).isEqualTo(ExpectedReady.told(new MembershipTaken(FOUR)));
+        assertThat(follower.ready()).isEqualTo(ExpectedReady.told(new MembershipChanged(FOUR)));
         assertThat(follower.core().status().membership()).isEqualTo(FOUR);
     }
 

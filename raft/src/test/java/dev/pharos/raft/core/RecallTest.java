@@ -56,7 +56,7 @@ class RecallTest {
         CoreTestDriver slow = behind(EMPTY.with(CoreTestDriver.OPTIONS.with(new Flow(10, 9, 1000, 1000, 1000, 1000)))
                 .leader());
         slow.tick(1);
-        assertThat(slow.ready().recalls()).containsExactly(WANTED);
+        assertThat(slow.ready().diskReads()).containsExactly(WANTED);
         slow.core().entriesRead(WANTED, List.of(IncomingMessages.entry(1, 2, "b".repeat(5000))));
         slow.drain();
         slow.core().step(IncomingMessages.accepted(3, 1, 2));
@@ -66,9 +66,9 @@ class RecallTest {
         slow.core().step(IncomingMessages.heartbeatAnswer(3, 1, 0));
         assertThat(slow.ready()).as("nor does a heartbeat call it forth").isEqualTo(ExpectedReady.NOTHING);
         slow.tick(CoreTestDriver.ELECTION_TICKS - 1);
-        assertThat(slow.ready().recalls()).as("nor is it made good yet").isEmpty();
+        assertThat(slow.ready().diskReads()).as("nor is it made good yet").isEmpty();
         slow.tick(1);
-        assertThat(slow.ready().recalls())
+        assertThat(slow.ready().diskReads())
                 .as("nobody else wants anything")
                 .containsExactly(new DiskReadRequest(3, 1, new EntrySpan(TWO.id(), 1, 4)));
     }
@@ -105,7 +105,7 @@ class RecallTest {
     void entries_released_from_disk_are_not_recalled() {
         driver.core().diskStartsAt(3);
         driver.core().step(IncomingMessages.heartbeatAnswer(3, 1, 0));
-        assertThat(driver.ready().recalls()).isEmpty();
+        assertThat(driver.ready().diskReads()).isEmpty();
     }
 
     @Test

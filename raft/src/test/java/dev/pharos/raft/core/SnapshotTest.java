@@ -10,7 +10,7 @@ import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.RaftEvent.ImpossibleMessage;
-import dev.pharos.raft.model.RaftEvent.MembershipTaken;
+import dev.pharos.raft.model.RaftEvent.MembershipChanged;
 import dev.pharos.raft.model.RaftEvent.SnapshotNeeded;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RoleName;
@@ -62,7 +62,7 @@ class SnapshotTest {
         CoreTestDriver driver = EMPTY.with(Membership.EMPTY).follower();
         driver.core().step(IncomingMessages.install(2, 2, TEN));
         assertThat(driver.core().status().membership()).isEqualTo(CoreTestDriver.THREE);
-        assertThat(driver.ready().events()).contains(new MembershipTaken(CoreTestDriver.THREE));
+        assertThat(driver.ready().events()).contains(new MembershipChanged(CoreTestDriver.THREE));
         driver.core().membershipApplied(Membership.ofVoters(9));
         assertThat(driver.core().status().membership()).isEqualTo(CoreTestDriver.THREE);
     }

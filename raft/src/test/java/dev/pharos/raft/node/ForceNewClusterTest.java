@@ -41,7 +41,7 @@ class ForceNewClusterTest {
     }
 
     private MemberStorage storageOf(long member) {
-        return MemberStorage.inFolder(
+        return MemberStorage.inDirectory(
                 folder.resolve(Long.toString(member)), WalOptions.ofSegmentBytes(128 << 10), Runnable::run);
     }
 

@@ -40,7 +40,7 @@ final class ForwardedProposalTest {
         RaftNodeBuilder<Integer> builder = RaftNode.builder(
                         1,
                         new RecordingStateMachine(),
-                        MemberStorage.inFolder(folder, WalOptions.defaults(), Runnable::run),
+                        MemberStorage.inDirectory(folder, WalOptions.defaults(), Runnable::run),
                         new MemoryNetwork().transportOf(1))
                 .founding(LongStream.of(1, 2, 3)
                         .mapToObj(id -> MembershipChange.single(StepKind.ADD_VOTER, id))

@@ -1,7 +1,7 @@
 package dev.pharos.raft.node;
 
 import dev.pharos.raft.model.RaftEvent;
-import dev.pharos.raft.model.RaftEvent.RoleTaken;
+import dev.pharos.raft.model.RaftEvent.RoleChanged;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.statemachine.RaftObserver;
 import java.time.Duration;
@@ -21,7 +21,7 @@ final class GroupObserver {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition news = lock.newCondition();
-    private final Map<Long, RoleTaken> roles = new ConcurrentHashMap<>();
+    private final Map<Long, RoleChanged> roles = new ConcurrentHashMap<>();
     private final Map<Long, List<Throwable>> failures = new ConcurrentHashMap<>();
 
     /** Returns the observer for one member. */
@@ -31,7 +31,7 @@ final class GroupObserver {
         return new RaftObserver() {
             @Override
             public void onEvent(RaftEvent event) {
-                if (event instanceof RoleTaken taken) {
+                if (event instanceof RoleChanged taken) {
                     roles.put(member, taken);
                 }
                 signalChange();
@@ -64,14 +64,14 @@ final class GroupObserver {
     }
 
     boolean leads(long member) {
-        RoleTaken role = roles.get(member);
+        RoleChanged role = roles.get(member);
         return role != null && role.role() == RoleName.LEADER;
     }
 
     /** Returns the leader of the newest term that any member has reported, or 0. */
     long leader() {
-        RoleTaken newest = new RoleTaken(RoleName.FOLLOWER, 0, 0);
-        for (RoleTaken role : roles.values()) {
+        RoleChanged newest = new RoleChanged(RoleName.FOLLOWER, 0, 0);
+        for (RoleChanged role : roles.values()) {
             if (role.term() > newest.term() || (role.term() == newest.term() && newest.leader() == 0)) {
                 newest = role;
             }
@@ -81,7 +81,7 @@ final class GroupObserver {
 
     /** Returns whether this member is {@code leader} or follows it. */
     boolean follows(long member, long leader) {
-        RoleTaken role = roles.get(member);
+        RoleChanged role = roles.get(member);
         return role != null && role.leader() == leader;
     }
 

@@ -34,7 +34,7 @@ class QuietProposalTest {
         node = RaftNode.builder(
                         1,
                         machine,
-                        MemberStorage.inFolder(folder, WalOptions.defaults(), Runnable::run),
+                        MemberStorage.inDirectory(folder, WalOptions.defaults(), Runnable::run),
                         new MemoryNetwork().transportOf(1))
                 .founding(List.of(MembershipChange.single(StepKind.ADD_VOTER, 1)))
                 .tickInterval(NEVER)

@@ -6,9 +6,9 @@ import dev.pharos.raft.model.MembershipChange.StepKind;
 import dev.pharos.raft.model.RaftEvent;
 import dev.pharos.raft.model.RaftEvent.ImpossibleMessage;
 import dev.pharos.raft.model.RaftEvent.LeaderStalled;
-import dev.pharos.raft.model.RaftEvent.MembershipTaken;
+import dev.pharos.raft.model.RaftEvent.MembershipChanged;
 import dev.pharos.raft.model.RaftEvent.QuorumLost;
-import dev.pharos.raft.model.RaftEvent.RoleTaken;
+import dev.pharos.raft.model.RaftEvent.RoleChanged;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.simulation.disk.CrashMode;
@@ -103,10 +103,10 @@ final class SimGroup {
         if (trace.isVerbose()) {
             trace.line(scheduler.now(), member.id() + " " + event);
         }
-        if (event instanceof RoleTaken taken && taken.role() == RoleName.LEADER) {
+        if (event instanceof RoleChanged taken && taken.role() == RoleName.LEADER) {
             statistics.count("elections won");
             watch.elected(member.id(), taken.term(), member.node().core());
-        } else if (event instanceof MembershipTaken) {
+        } else if (event instanceof MembershipChanged) {
             statistics.count("memberships taken");
         } else if (event instanceof LeaderStalled) {
             statistics.count("leaders held up");

@@ -129,7 +129,7 @@ class EtcdConformanceTest {
     }
 
     private static MemberStorage storage(Path member) {
-        return MemberStorage.inFolder(member, WalOptions.defaults(), task -> {});
+        return MemberStorage.inDirectory(member, WalOptions.defaults(), task -> {});
     }
 
     private static void copy(Path from, Path to) throws IOException {

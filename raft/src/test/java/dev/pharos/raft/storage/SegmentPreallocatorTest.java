@@ -50,7 +50,7 @@ final class SegmentPreallocatorTest {
         storage.close();
         background.shutdown();
 
-        try (MemberStorage again = MemberStorage.inFolder(root, OPTIONS, Runnable::run)) {
+        try (MemberStorage again = MemberStorage.inDirectory(root, OPTIONS, Runnable::run)) {
             assertThat(again.recover().entries().stream().map(Entry::index)).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
         }
     }

@@ -424,7 +424,7 @@ public final class DistributedAtomicValue<T> {
 
         private CompletableFuture<Void> add(long addend, ReadValue known) {
             if (attempts == FairTurn.ATTEMPTS_WITHOUT_TURN
-                    || !key.client().hasOwnCalls()
+                    || !key.client().supportsExtensions()
                     || !OptimisticKey.canAddTo(known)) {
                 return start();
             }

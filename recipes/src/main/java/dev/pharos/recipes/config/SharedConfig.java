@@ -91,7 +91,7 @@ public final class SharedConfig<T> implements AutoCloseable {
                     warning -> LOG.log(System.Logger.Level.WARNING, warning));
             SharedConfig<T> config = new SharedConfig<>(follower, bind.apply(follower.files()));
             follower.start(
-                    new ConfigFollower.Program() {
+                    new ConfigFollower.Application() {
                         @Override
                         public void apply(SortedMap<String, ConfigEntry> files) {
                             config.set(bind.apply(files));

@@ -174,7 +174,7 @@ final class ItemDispatcher {
         return !mustShare
                 && wantedFromServer() * (lastValueBytes + KEY_BYTES) <= Multiplexing.MAX_CLAIM_BYTES
                 && System.nanoTime() - rejectedAt > AFTER_REJECTION_NANOS
-                && context.client().hasOwnCalls();
+                && context.client().supportsExtensions();
     }
 
     private int wantedFromServer() {

@@ -52,7 +52,7 @@ final class EarlyHandOverTest {
                 .endpoints(List.of(endpoint))
                 .callTimeout(Await.TIMEOUT)
                 .build();
-        Await.until("the stream is open", () -> client.kv().get("none").isEmpty() && client.hasOwnCalls());
+        Await.until("the stream is open", () -> client.kv().get("none").isEmpty() && client.supportsExtensions());
         return Session.open(client, Duration.ofMinutes(10));
     }
 

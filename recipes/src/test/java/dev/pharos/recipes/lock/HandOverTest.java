@@ -47,7 +47,7 @@ final class HandOverTest implements ClientMetrics {
             long holder = other.kv().put("lock/holder", "").revision();
             Await.until("the stream is open", () -> {
                 client.kv().get("none");
-                return client.hasOwnCalls();
+                return client.supportsExtensions();
             });
             client.awaitTurn(new QueueMembership(Bytes.fromUtf8("lock"), List.of()), "lock/holder", holder)
                     .join();

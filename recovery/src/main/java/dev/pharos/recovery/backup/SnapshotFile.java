@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.rpc.ResponseStream;
-import dev.pharos.kvstore.backup.AccountsHistory;
+import dev.pharos.kvstore.backup.AuthHistory;
 import dev.pharos.kvstore.bbolt.BoltDatabase;
 import dev.pharos.kvstore.bbolt.BoltDatabase.BoltDatabaseException;
 import dev.pharos.kvstore.bbolt.BucketCursor;
@@ -23,7 +23,7 @@ import java.time.Duration;
  * An etcd database file and its range of revisions.
  *
  * @param oldestRevision the first revision that is not compacted
- * @param accountsVersion see {@link AccountsHistory}
+ * @param accountsVersion see {@link AuthHistory}
  */
 record SnapshotFile(Path path, long oldestRevision, long revision, long accountsVersion) {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
@@ -61,7 +61,7 @@ record SnapshotFile(Path path, long oldestRevision, long revision, long accounts
                     path,
                     oldest,
                     newest,
-                    AccountsHistory.version(name -> db.get("auth", name).orElse(null)));
+                    AuthHistory.version(name -> db.get("auth", name).orElse(null)));
         }
     }
 

@@ -24,7 +24,7 @@ public record SecurityOptions(
             Optional<String> dialKeyFile,
             Optional<String> caFile,
             Optional<String> crlFile,
-            TlsCallers callers,
+            TlsClientAuth callers,
             boolean selfSigned) {
 
         public TlsFiles withCertificate(String certificate, String key) {
@@ -46,9 +46,9 @@ public record SecurityOptions(
     }
 
     /** Which clients TLS accepts. */
-    public record TlsCallers(
+    public record TlsClientAuth(
             boolean mustHaveCertificate, List<String> commonNames, List<String> hostNames, boolean skipAddressCheck) {
-        public TlsCallers {
+        public TlsClientAuth {
             commonNames = List.copyOf(commonNames);
             hostNames = List.copyOf(hostNames);
         }

@@ -2,7 +2,7 @@ package dev.pharos.server.config;
 
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.server.config.SecurityOptions.AuthOptions;
-import dev.pharos.server.config.SecurityOptions.TlsCallers;
+import dev.pharos.server.config.SecurityOptions.TlsClientAuth;
 import dev.pharos.server.config.SecurityOptions.TlsFiles;
 import dev.pharos.server.config.SecurityOptions.TlsPolicy;
 import dev.pharos.server.config.SecurityOptions.TokenOptions;
@@ -227,9 +227,9 @@ record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, 
     }
 
     private SecurityOptions security() {
-        TlsCallers clients = new TlsCallers(
+        TlsClientAuth clients = new TlsClientAuth(
                 values.isTrue("client-cert-auth"), List.of(), values.names("client-cert-allowed-hostname"), true);
-        TlsCallers peers = new TlsCallers(
+        TlsClientAuth peers = new TlsClientAuth(
                 values.isTrue("peer-client-cert-auth"),
                 values.names("peer-cert-allowed-cn"),
                 values.names("peer-cert-allowed-hostname"),
@@ -252,7 +252,7 @@ record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, 
                 Path.of(file), new LogRotation(megabytes, 0, values.intValue("audit-log-max-backups"), false));
     }
 
-    private TlsFiles tls(String prefix, String dialPrefix, TlsCallers callers) {
+    private TlsFiles tls(String prefix, String dialPrefix, TlsClientAuth callers) {
         return new TlsFiles(
                 values.nonEmpty(prefix + "cert-file"),
                 values.nonEmpty(prefix + "key-file"),

@@ -116,7 +116,7 @@ public final class CauseAnalysis {
 
     private boolean hasLeaseLimit(Suspect suspect) {
         return usage.quotas().stream()
-                .map(TenantQuotas.Standing::quota)
+                .map(TenantQuotas.QuotaUsage::quota)
                 .anyMatch(quota -> quota.subject().name().toUtf8().equals(suspect.name())
                         && quota.limits().containsKey(Quota.Limit.LEASES));
     }
@@ -128,7 +128,7 @@ public final class CauseAnalysis {
             case "user" -> !name.equals("root") && cause.measure() != Measure.WATCHES;
             case "prefix" ->
                 !name.contains("%")
-                        && Stream.of(registryPrefix, DiscoveryKeys.defaults().folder(), SiteKeys.COPIES)
+                        && Stream.of(registryPrefix, DiscoveryKeys.defaults().root(), SiteKeys.COPIES)
                                 .noneMatch(reserved -> name.startsWith(reserved) || reserved.startsWith(name));
             default -> cause.measure() == Measure.UNUSED_LEASES && !hasUsers;
         };

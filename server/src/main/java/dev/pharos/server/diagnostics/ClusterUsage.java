@@ -236,15 +236,15 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
     }
 
     /** Returns the quotas with their usage. Watches are counted on this member only. */
-    public List<TenantQuotas.Standing> quotas() {
-        List<TenantQuotas.Standing> standings = new ArrayList<>();
-        for (TenantQuotas.Standing standing : quotas.list()) {
+    public List<TenantQuotas.QuotaUsage> quotas() {
+        List<TenantQuotas.QuotaUsage> standings = new ArrayList<>();
+        for (TenantQuotas.QuotaUsage standing : quotas.list()) {
             Map<Quota.Limit, Long> used = new HashMap<>(standing.used());
             if (standing.quota().limits().containsKey(Quota.Limit.WATCHES)) {
                 used.put(Quota.Limit.WATCHES, (long)
                         hub.countWatches(standing.quota().subject()).join());
             }
-            standings.add(new TenantQuotas.Standing(standing.quota(), used));
+            standings.add(new TenantQuotas.QuotaUsage(standing.quota(), used));
         }
         return standings;
     }

@@ -162,7 +162,7 @@ public final class MemberReporter implements RequestHandler {
 
     @Override
     public ExchangeListener handle(HttpServerExchange exchange) {
-        return exchange.respondAtOnce(
+        return exchange.respondAndIgnoreBody(
                 exchange.head().isGet()
                         ? CompleteHttpResponse.json(200, ReportJson.GSON.toJson(report()))
                         : CompleteHttpResponse.methodNotAllowed("GET"));

@@ -66,7 +66,7 @@ public final class ClientEndpoints {
         this.options = componentOptions.options();
         this.eventLoops = eventLoops;
         this.log = log;
-        this.budget = componentOptions.memory().incompleteRequests(OverloadLog.refusedConnections(log, "clients"));
+        this.budget = componentOptions.memory().incompleteRequests(OverloadLog.rejectedConnections(log, "clients"));
     }
 
     /**

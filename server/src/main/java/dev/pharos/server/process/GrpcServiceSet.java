@@ -383,7 +383,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         public CompletionStage<List<Long>> renewAll(ClusterMember leader, List<Long> leases) {
             return ifNotFound(
                     client.renewAll(leader, leases),
-                    () -> Collections.nCopies(leases.size(), LeaseOperations.RENEW_ALONE));
+                    () -> Collections.nCopies(leases.size(), LeaseOperations.RENEW_SEPARATELY));
         }
 
         @Override

@@ -42,7 +42,7 @@ public final class PeerEndpoints {
         ListenUrls listenUrls = new ListenUrls(urls);
         ListenOptions listenOptions = ListenOptions.of(listenUrls.addresses(), componentOptions.maxMessageBytes())
                 .withSockets(options.service().sockets());
-        RequestHandler guarded = HttpAccessPolicy.forPrograms(options.ownHosts(), requestHandler);
+        RequestHandler guarded = HttpAccessPolicy.forNonBrowserClients(options.ownHosts(), requestHandler);
         ListenerProtocols http = ListenerProtocols.httpOnly(
                 pipeline -> HttpConnection.install(pipeline, guarded, admission.incompleteMessages()));
         ListenerGroup listener = ListenerGroup.start(

@@ -24,7 +24,8 @@ final class ClusterRulesTest {
              "certificates":[],"traffic":[],
              "health":{"memoryPercent":79,"syncMillis":50,"roundTripMillis":{"2":150},"leasesWithoutKeys":0,
                "earlier":{"committedIndex":0,"appliedIndex":0,"failedProposals":0},
-               "backupMillis":0,"hasOldData":false,"lastMinute":{"seconds":60,"events":0,"revisions":600,"rejections":0}},
+               "backupMillis":0,"hasOldData":false,"lastMinute":{"seconds":60,"events":0,"revisions":600,
+               "rejections":0}},
              "settings":{"openUrls":[],"plaintextUrls":[],"unsafeFlags":[]}}""";
 
     /** Changes one part of the report of the first member, and expects one problem, or none. */

@@ -59,7 +59,7 @@ public class LogBenchmark {
     @Setup(Level.Iteration)
     public void create() throws IOException {
         Path root = Files.createTempDirectory("pharos-log");
-        MemberStorage made = MemberStorage.inFolder(root, WalOptions.defaults(), background);
+        MemberStorage made = MemberStorage.inDirectory(root, WalOptions.defaults(), background);
         log = made.create(new LogIdentity(1, 1)).log();
         storage = made;
         folder = root;

@@ -161,7 +161,7 @@ final class ClusterOperations implements AutoCloseable {
             throw new IllegalStateException(
                     "cannot list the members at " + contact + "; join requires a running cluster without TLS or users");
         }
-        calls.clusterVersion(contact).flatMap(EtcdVersions::findJoinObstacle).ifPresent(obstacle -> {
+        calls.clusterVersion(contact).flatMap(EtcdVersions::findIncompatibility).ifPresent(obstacle -> {
             throw new IllegalStateException("nothing was changed: " + obstacle);
         });
         add(Optional.of(contact), words.subList(1, words.size()), arguments.isTrue("learner"));

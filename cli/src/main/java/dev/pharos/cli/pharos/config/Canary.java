@@ -148,7 +148,7 @@ final class Canary implements AutoCloseable {
     private boolean selectCanaries(ConfigMarker question, Map<String, ConfigReport> reports, int count) {
         reports.entrySet().stream()
                 .filter(each -> each.getValue().answers(question)
-                        && each.getValue().illness().isEmpty()
+                        && each.getValue().healthProblem().isEmpty()
                         && each.getValue().state().trial().isEmpty())
                 .sorted(Comparator.comparing(each -> !chosen.containsKey(each.getKey())))
                 .forEach(each -> {
@@ -201,8 +201,9 @@ final class Canary implements AutoCloseable {
                 throw new FailedException(chosen.get(each.getKey()) + " rejected the change: "
                         + report.state().rejection());
             }
-            if (!report.illness().isEmpty()) {
-                throw new FailedException(chosen.get(each.getKey()) + " has become unhealthy: " + report.illness());
+            if (!report.healthProblem().isEmpty()) {
+                throw new FailedException(
+                        chosen.get(each.getKey()) + " has become unhealthy: " + report.healthProblem());
             }
         }
         return reports;
@@ -245,7 +246,7 @@ final class Canary implements AutoCloseable {
         askCanaries(Kind.REPORT, call);
         Predicate<ConfigReport> isReverted = report -> answers(report, call)
                 && report.state().trial().isEmpty()
-                && report.illness().isEmpty();
+                && report.healthProblem().isEmpty();
         long end = System.nanoTime() + RESPONSE_TIMEOUT.toNanos();
         Optional<String> late = lagging(reportsOfCanaries(), isReverted);
         while (late.isPresent() && System.nanoTime() - end < 0) {

@@ -83,7 +83,7 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
                     row.addProperty("version", version);
                     row.addProperty("state", report.summary());
                     row.addProperty("rejection", report.state().rejection());
-                    row.addProperty("illness", report.illness());
+                    row.addProperty("healthProblem", report.healthProblem());
                     row.addProperty("remark", report.remark());
                     rows.add(row);
                 });

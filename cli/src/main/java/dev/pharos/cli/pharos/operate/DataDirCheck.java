@@ -79,9 +79,9 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
                             REPLACE.command()));
         } else if (content instanceof DataDirContent.Broken broken) {
             diagnosis.add("data-damaged", true, "The member cannot start", broken.reason(), REPLACE);
-        } else if (content instanceof DataDirContent.OfEtcd) {
+        } else if (content instanceof DataDirContent.EtcdMember) {
             diagnosis.skipped.add("the data: etcd wrote it, and Pharos imports it when the member starts");
-        } else if (content instanceof DataDirContent.Ours) {
+        } else if (content instanceof DataDirContent.PharosMember) {
             progress.show("reading the WAL");
             LogContent log = dir.readLog();
             diagnosis.checked.add("the WAL");

@@ -119,9 +119,9 @@ public final class DoctorCommand implements Command {
     private void checkCluster(ServicesContext context, boolean isQuick, boolean wantsBundle, ProgressLine progress)
             throws InterruptedException {
         ConsolePages pages = new ConsolePages(context);
-        String folder = context.keys().folder();
+        String root = context.keys().root();
         try {
-            Map<String, String> parameters = Map.of("folder", folder, "quick", isQuick ? "true" : "");
+            Map<String, String> parameters = Map.of("folder", root, "quick", isQuick ? "true" : "");
             JsonObject page = awaitComparison(pages.get("doctor", parameters), pages, parameters, progress);
             addFindings(page);
             if (wantsBundle) {

@@ -115,7 +115,7 @@ public final class ServiceCommands {
         String service = positional.get(0);
         Map<String, String> changes = parsePairs(positional.subList(1, positional.size()), "a setting");
         requireValidGuard(changes);
-        changes.forEach((name, value) -> FailoverPolicy.findFlaw(name, value)
+        changes.forEach((name, value) -> FailoverPolicy.findError(name, value)
                 .filter(flaw -> !value.isEmpty())
                 .ifPresent(flaw -> {
                     throw ExitException.badArguments(ByteText.ofUnicode(flaw));

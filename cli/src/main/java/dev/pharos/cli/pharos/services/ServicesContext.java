@@ -43,7 +43,7 @@ public final class ServicesContext implements AutoCloseable {
 
     /** The flags of all other commands. */
     public static final List<Flag> FLAGS = Stream.concat(
-                    Stream.of(Flag.string("folder", DiscoveryKeys.defaults().folder(), "key prefix of the registry")),
+                    Stream.of(Flag.string("folder", DiscoveryKeys.defaults().root(), "key prefix of the registry")),
                     CONNECTION_FLAGS.stream())
             .toList();
 

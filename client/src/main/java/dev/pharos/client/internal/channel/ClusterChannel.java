@@ -337,13 +337,16 @@ public final class ClusterChannel implements AutoCloseable {
     }
 
     /** Whether the options allow the Pharos extensions of etcd's API. */
-    public boolean mayUseOwnCalls() {
+    public boolean mayUseExtensions() {
         return options.isMultiplexing();
     }
 
     /** Whether the active member is known to support the Pharos extensions of etcd's API. */
-    public boolean hasOwnCalls() {
-        return activeEndpoint.active().filter(GrpcConnection::hasOwnCalls).isPresent();
+    public boolean supportsExtensions() {
+        return activeEndpoint
+                .active()
+                .filter(GrpcConnection::supportsExtensions)
+                .isPresent();
     }
 
     ActiveEndpoint<GrpcConnection> activeEndpoint() {

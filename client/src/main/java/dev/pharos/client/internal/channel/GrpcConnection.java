@@ -108,7 +108,7 @@ final class GrpcConnection implements MemberConnection {
     }
 
     /** Whether the member has shown that it supports the Pharos extensions of etcd's API. */
-    synchronized boolean hasOwnCalls() {
+    synchronized boolean supportsExtensions() {
         return multiplexer != null && multiplexer.acceptsCalls();
     }
 

@@ -229,7 +229,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
         boolean restart = !ended
                 && !hasResponse
                 && !tokenRenewed
-                && failure.error().filter(EtcdError::wantsNewToken).isPresent()
+                && failure.error().filter(EtcdError::requiresNewToken).isPresent()
                 && channel.authTokens().invalidate(rejected.token());
         tokenRenewed |= restart;
         call = restart ? null : call;
@@ -268,7 +268,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
             int text = reason.indexOf("etcdserver: ");
             return text >= 0
                     && EtcdError.withMessage(reason.substring(text))
-                            .filter(EtcdError::wantsNewToken)
+                            .filter(EtcdError::requiresNewToken)
                             .isPresent()
                     && acquired.token().wasAccepted()
                     && channel.authTokens().invalidate(acquired.token());

@@ -167,7 +167,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         }
         FailureKind kind = FailureKind.of(status, failed.mayHaveArrived(status));
         boolean needsNewToken = EtcdError.withMessage(status.getDescription())
-                .filter(EtcdError::wantsNewToken)
+                .filter(EtcdError::requiresNewToken)
                 .isPresent();
         int maxRenewals =
                 EtcdError.AUTH_OLD_REVISION.message().equals(status.getDescription()) ? MAX_TOKEN_RENEWALS : 1;

@@ -270,7 +270,7 @@ public final class ResumingWatchStream implements AutoCloseable {
     }
 
     private static boolean isAboutToken(CallFailedException failure) {
-        return failure.error().filter(EtcdError::wantsNewToken).isPresent();
+        return failure.error().filter(EtcdError::requiresNewToken).isPresent();
     }
 
     /**

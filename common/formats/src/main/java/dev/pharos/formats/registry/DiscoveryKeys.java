@@ -17,9 +17,9 @@ import java.util.Optional;
  * <p>Acknowledgements have a separate prefix because consumers write them whenever instances drain. With a shared
  * prefix, every consumer would receive the acknowledgements of all other consumers.
  *
- * @param folder the common prefix of all keys, without a trailing slash
+ * @param root the common prefix of all keys, without a trailing slash
  */
-public record DiscoveryKeys(String folder) {
+public record DiscoveryKeys(String root) {
     private static final DiscoveryKeys DEFAULT = new DiscoveryKeys("discovery");
 
     private static final String FENCES = ".fence/";
@@ -51,15 +51,15 @@ public record DiscoveryKeys(String folder) {
     public record ParsedKey(String service, KeyType keyType, String id) {}
 
     public DiscoveryKeys {
-        if (folder.isEmpty() || folder.endsWith("/")) {
+        if (root.isEmpty() || root.endsWith("/")) {
             throw new IllegalArgumentException(
-                    "the registry prefix must not be empty or end with a slash: \"" + folder + "\"");
+                    "the registry prefix must not be empty or end with a slash: \"" + root + "\"");
         }
     }
 
     /** Returns the prefix of all keys. */
     public String rootPrefix() {
-        return folder + "/";
+        return root + "/";
     }
 
     /** Returns the prefix of all keys of a service. */
@@ -107,7 +107,7 @@ public record DiscoveryKeys(String folder) {
     /** Returns the prefix of the acknowledgements of a service's consumers. */
     public String consumerAckPrefix(String service) {
         requireName("service", service);
-        return folder + ".followers/" + service + "/";
+        return root + ".followers/" + service + "/";
     }
 
     /** Parses a key. The result is empty if the key is not an instance, override or settings key of this layout. */

@@ -63,15 +63,15 @@ public record FailoverPolicy(
      * Returns the reason why a setting is invalid. The result is empty if the setting is valid or does not concern
      * sites.
      */
-    public static Optional<String> findFlaw(String name, String value) {
+    public static Optional<String> findError(String name, String value) {
         return Optional.ofNullable(RULES.get(name))
                 .filter(rule -> !rule.test().test(value))
                 .map(rule -> name + " must be " + rule.description() + ": " + value);
     }
 
     public static FailoverPolicy of(ServiceSettings settings) {
-        Function<String, Optional<String>> valid =
-                name -> settings.get(name).filter(value -> findFlaw(name, value).isEmpty());
+        Function<String, Optional<String>> valid = name ->
+                settings.get(name).filter(value -> findError(name, value).isEmpty());
         Set<String> order = new LinkedHashSet<>();
         valid.apply("home").ifPresent(order::add);
         order.add(SiteShare.LOCAL);

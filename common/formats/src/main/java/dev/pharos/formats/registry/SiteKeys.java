@@ -54,7 +54,7 @@ public record SiteKeys(String site) {
 
     /** Returns the keys of the copy of the site's registry. */
     public DiscoveryKeys copyOf(DiscoveryKeys registry) {
-        return new DiscoveryKeys(copyPrefix() + registry.folder());
+        return new DiscoveryKeys(copyPrefix() + registry.root());
     }
 
     /** Returns the prefix of the keys that only the links need. */

@@ -67,7 +67,7 @@ class HeapBudgetTest {
     @Test
     void memory_that_was_never_admitted_leaves_others_a_share_or_is_evicted() {
         for (int i = 0; i < 3800; i++) {
-            connect(new Tenant(Tenant.Kind.STRANGER, "attacker"), 1);
+            connect(new Tenant(Tenant.Kind.UNIDENTIFIED, "attacker"), 1);
         }
         heap.rebalance();
 
@@ -79,7 +79,7 @@ class HeapBudgetTest {
     void strangers_with_many_addresses_are_evicted_as_one_tenant() {
         fill("modest", parts.get(0), 64);
         for (int address = 0; address < 4000; address++) {
-            connect(new Tenant(Tenant.Kind.STRANGER, "address" + address), 1);
+            connect(new Tenant(Tenant.Kind.UNIDENTIFIED, "address" + address), 1);
         }
 
         heap.rebalance();

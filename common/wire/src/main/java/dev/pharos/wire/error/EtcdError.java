@@ -210,7 +210,7 @@ public enum EtcdError {
      * Returns whether a client with credentials should log in again and retry the call. In that case, the server
      * rejected the call before it had any effect.
      */
-    public boolean wantsNewToken() {
+    public boolean requiresNewToken() {
         return mark == Mark.NEW_TOKEN;
     }
 

@@ -166,7 +166,7 @@ public final class FairBudget {
     }
 
     private static boolean isGrouped(Tenant tenant) {
-        return tenant.isAnonymous() || tenant.kind() == Tenant.Kind.STRANGER;
+        return tenant.isAnonymous() || tenant.kind() == Tenant.Kind.UNIDENTIFIED;
     }
 
     /** The caller must call {@link Share#add} on the result, even with 0, so that an empty share is removed. */

@@ -8,7 +8,7 @@ import java.io.InputStream;
 /** The constants that clients and servers share for the stream {@code pharospb.Calls/Multiplex}. */
 public final class Multiplexing {
     /** The prefix of the names of all methods that Pharos adds to etcd's API. */
-    public static final String OWN_METHODS = "pharospb.";
+    public static final String EXTENSION_METHOD_PREFIX = "pharospb.";
 
     /** The maximum size of the items and keys of one claim. A server sends this much without charging a budget. */
     public static final int MAX_CLAIM_BYTES = 3968;

@@ -6,7 +6,7 @@ import java.util.Set;
 
 /**
  * Which failed calls the Go client retries, by the kind of call. For retries after a new login, see
- * {@link EtcdError#wantsNewToken}.
+ * {@link EtcdError#requiresNewToken}.
  */
 public enum RetryPolicy {
     /** Idempotent calls: reads, and granting and revoking leases. Retried when the server is unavailable. */

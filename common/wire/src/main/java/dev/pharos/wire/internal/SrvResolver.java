@@ -82,7 +82,7 @@ public final class SrvResolver {
      *
      * @throws SrvLookupException if there is no record, or no name server responds
      */
-    public List<SrvRecord> places(String service) throws SrvLookupException {
+    public List<SrvRecord> resolve(String service) throws SrvLookupException {
         String name = service.endsWith(".") ? service.substring(0, service.length() - 1) : service;
         if (!NAME.matcher(name).matches()) {
             throw new SrvLookupException(name, "no such host");

@@ -19,7 +19,7 @@ public record Tenant(Kind kind, String name) {
         ANONYMOUS,
 
         /** The address of a connection on which no user or address has been charged for a call yet. */
-        STRANGER,
+        UNIDENTIFIED,
 
         /** The connections of another tenant. They have a separate share, so that they cannot crowd out its calls. */
         CONNECTIONS
@@ -46,7 +46,7 @@ public record Tenant(Kind kind, String name) {
         return switch (kind) {
             case USER -> "user \"" + name + "\"";
             case CONNECTIONS -> "the connections of " + name;
-            case ADDRESS, STRANGER -> "address " + name;
+            case ADDRESS, UNIDENTIFIED -> "address " + name;
             case ANONYMOUS -> "address " + name + " (unauthenticated)";
         };
     }

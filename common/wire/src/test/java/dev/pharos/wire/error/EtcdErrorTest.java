@@ -48,7 +48,7 @@ class EtcdErrorTest {
 
     @Test
     void three_errors_ask_for_a_new_token() {
-        assertThat(Arrays.stream(EtcdError.values()).filter(EtcdError::wantsNewToken))
+        assertThat(Arrays.stream(EtcdError.values()).filter(EtcdError::requiresNewToken))
                 .containsExactlyInAnyOrder(
                         EtcdError.INVALID_AUTH_TOKEN, EtcdError.AUTH_OLD_REVISION, EtcdError.USER_EMPTY);
     }

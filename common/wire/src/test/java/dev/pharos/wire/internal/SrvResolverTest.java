@@ -27,7 +27,7 @@ class SrvResolverTest {
                 .add(PLAIN, 1, 9, "d.example.org", 3)
                 .add(PLAIN, 1, 9, "c.example.org", 4);
 
-        assertThat(SrvResolver.of(dns.place()).places(PLAIN))
+        assertThat(SrvResolver.of(dns.place()).resolve(PLAIN))
                 .extracting(SrvRecord::hostAndPort)
                 .containsExactly("c.example.org:4", "d.example.org:3", "b.example.org:2", "a.example.org:1");
     }
@@ -35,7 +35,7 @@ class SrvResolverTest {
     @Test
     void an_invalid_domain_is_not_looked_up() {
         for (String domain : List.of("", "a..b", "ldap://127.0.0.1/x", "a b", "a/b")) {
-            assertThatThrownBy(() -> SrvResolver.of(dns.place()).places("_etcd-server._tcp." + domain))
+            assertThatThrownBy(() -> SrvResolver.of(dns.place()).resolve("_etcd-server._tcp." + domain))
                     .as(domain)
                     .isInstanceOf(SrvResolver.SrvLookupException.class)
                     .hasMessageEndingWith("no such host");
@@ -55,7 +55,7 @@ class SrvResolverTest {
     void a_trailing_dot_changes_nothing() throws Exception {
         dns.add(PLAIN, "m1.example.org", 1);
 
-        assertThat(SrvResolver.of(dns.place()).places(PLAIN + "."))
+        assertThat(SrvResolver.of(dns.place()).resolve(PLAIN + "."))
                 .containsExactly(new SrvRecord(0, 0, 1, "m1.example.org"));
     }
 }

@@ -26,7 +26,7 @@ public final class Member {
     private final MemberDisk disk = new MemberDisk();
     private final Deque<Write> writes = new ArrayDeque<>();
     private final Deque<Job> jobs = new ArrayDeque<>();
-    private final Deque<DiskReadRequest> recalls = new ArrayDeque<>();
+    private final Deque<DiskReadRequest> diskReads = new ArrayDeque<>();
     private CommandListMachine machine;
     private Optional<RaftCore> core;
 
@@ -71,7 +71,7 @@ public final class Member {
         core = Optional.empty();
         writes.clear();
         jobs.clear();
-        recalls.clear();
+        diskReads.clear();
     }
 
     /** Crashes during the oldest write. Everything except its last record, the hard state, is on disk. */
@@ -104,7 +104,7 @@ public final class Member {
         ReadyText.describe(withSnapshotData(ready), network, out);
         ready.sendNow().forEach(message -> send(message, out));
         ready.write().ifPresent(writes::addLast);
-        recalls.addAll(ready.recalls());
+        diskReads.addAll(ready.diskReads());
         ready.restore().ifPresent(snapshot -> jobs.addLast(new Job(Optional.of(snapshot), List.of())));
         if (!ready.committed().isEmpty()) {
             jobs.addLast(new Job(Optional.empty(), ready.committed()));
@@ -116,7 +116,13 @@ public final class Member {
         List<RaftMessage> now =
                 ready.sendNow().stream().map(this::withSnapshotData).toList();
         return new Ready(
-                ready.write(), now, ready.restore(), ready.committed(), ready.reads(), ready.recalls(), ready.events());
+                ready.write(),
+                now,
+                ready.restore(),
+                ready.committed(),
+                ready.reads(),
+                ready.diskReads(),
+                ready.events());
     }
 
     /** The core only names a snapshot. Adds the data from the disk if it still has that snapshot. */
@@ -155,7 +161,7 @@ public final class Member {
     }
 
     public boolean hasRecalls() {
-        return !recalls.isEmpty();
+        return !diskReads.isEmpty();
     }
 
     /**
@@ -163,7 +169,7 @@ public final class Member {
      * gone.
      */
     public List<Entry> recallNext(boolean gone) {
-        DiskReadRequest readRequest = recalls.removeFirst();
+        DiskReadRequest readRequest = diskReads.removeFirst();
         long max = setup.options().flow().maxMessageBytes();
         List<Entry> read = gone ? List.of() : disk.read(readRequest.span(), max);
         core().entriesRead(readRequest, read);

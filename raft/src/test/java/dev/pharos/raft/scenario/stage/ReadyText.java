@@ -6,9 +6,9 @@ import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.RaftEvent;
 import dev.pharos.raft.model.RaftEvent.ImpossibleMessage;
 import dev.pharos.raft.model.RaftEvent.LeaderStalled;
-import dev.pharos.raft.model.RaftEvent.MembershipTaken;
+import dev.pharos.raft.model.RaftEvent.MembershipChanged;
 import dev.pharos.raft.model.RaftEvent.QuorumLost;
-import dev.pharos.raft.model.RaftEvent.RoleTaken;
+import dev.pharos.raft.model.RaftEvent.RoleChanged;
 import dev.pharos.raft.model.RaftEvent.SnapshotNeeded;
 import dev.pharos.raft.model.RaftEvent.TransferAbandoned;
 
@@ -27,7 +27,7 @@ final class ReadyText {
             out.detail("apply " + EntryText.of(ready.committed()));
         }
         ready.reads().forEach(read -> out.detail("read  " + read.context() + " at " + read.index()));
-        ready.recalls()
+        ready.diskReads()
                 .forEach(
                         readRequest -> out.detail("recall " + readRequest.span().first() + " to "
                                 + readRequest.span().last() + " of term "
@@ -53,10 +53,10 @@ final class ReadyText {
     }
 
     private static String describe(RaftEvent event) {
-        if (event instanceof RoleTaken taken) {
+        if (event instanceof RoleChanged taken) {
             return taken.role() + " term=" + taken.term() + " leader=" + taken.leader();
         }
-        if (event instanceof MembershipTaken taken) {
+        if (event instanceof MembershipChanged taken) {
             return "membership " + taken.membership();
         }
         if (event instanceof QuorumLost lost) {

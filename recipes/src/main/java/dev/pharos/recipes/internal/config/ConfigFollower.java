@@ -67,7 +67,7 @@ public final class ConfigFollower implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     /** The application that uses the configuration. */
-    public interface Program {
+    public interface Application {
         /** Uses these files from now on, or throws and continues with the previous files. */
         void apply(SortedMap<String, ConfigEntry> files);
 
@@ -339,20 +339,20 @@ public final class ConfigFollower implements AutoCloseable {
      * @param application under which the reports are written
      * @param delay for how long changes are batched
      */
-    public void start(Program program, ConfigKeys configKeys, String application, Duration delay) {
-        ConfigReporter reports = new ConfigReporter(client, configKeys.reports(application) + id, program);
+    public void start(Application target, ConfigKeys configKeys, String application, Duration delay) {
+        ConfigReporter reports = new ConfigReporter(client, configKeys.reports(application) + id, target);
         reporter = reports;
-        onUpdate = () -> schedule(program, reports, delay);
-        schedule(program, reports, Duration.ZERO);
+        onUpdate = () -> schedule(target, reports, delay);
+        schedule(target, reports, Duration.ZERO);
     }
 
-    private void schedule(Program program, ConfigReporter reports, Duration delay) {
+    private void schedule(Application target, ConfigReporter reports, Duration delay) {
         if (isScheduled.compareAndSet(false, true)) {
             Future<?> unused = thread.schedule(
                     () -> {
                         isScheduled.set(false);
-                        if (!offerAndReport(program::apply, reports::update)) {
-                            schedule(program, reports, RETRY_DELAY);
+                        if (!offerAndReport(target::apply, reports::update)) {
+                            schedule(target, reports, RETRY_DELAY);
                         }
                     },
                     delay.toNanos(),
@@ -361,10 +361,10 @@ public final class ConfigFollower implements AutoCloseable {
     }
 
     /** Offers the newest change on the caller's thread, for a follower that is never started. */
-    public void poll(Consumer<SortedMap<String, ConfigEntry>> program) {
+    public void poll(Consumer<SortedMap<String, ConfigEntry>> target) {
         try {
             readConsistently(scopes);
-            offerAndReport(program, (questions, state) -> {});
+            offerAndReport(target, (questions, state) -> {});
         } catch (CallFailedException failure) {
             setProblem(describe(failure));
         }
@@ -379,7 +379,7 @@ public final class ConfigFollower implements AutoCloseable {
 
     /** Returns false if the call must be retried. */
     private boolean offerAndReport(
-            Consumer<SortedMap<String, ConfigEntry>> program,
+            Consumer<SortedMap<String, ConfigEntry>> target,
             BiConsumer<Map<String, ConfigQuestion>, ConfigReport.State> reports) {
         if (!caches.values().stream().allMatch(PrefixCache::isReady)) {
             // The last cache calls its listener just before it becomes ready.
@@ -391,7 +391,7 @@ public final class ConfigFollower implements AutoCloseable {
                 view = readConsistently(scopes);
             }
             String trial = trialOf(view);
-            offerIfNew(select(scopes, ConfigMarker.resolve(view.keys(), trial)), trial, view.revision(), program);
+            offerIfNew(select(scopes, ConfigMarker.resolve(view.keys(), trial)), trial, view.revision(), target);
             String newest = inUse.entrySet().stream()
                     .max(Comparator.comparingLong(file -> file.getValue().revision()))
                     .map(Map.Entry::getKey)
@@ -416,13 +416,13 @@ public final class ConfigFollower implements AutoCloseable {
             SortedMap<String, ConfigEntry> wanted,
             String trial,
             long revision,
-            Consumer<SortedMap<String, ConfigEntry>> program) {
+            Consumer<SortedMap<String, ConfigEntry>> target) {
         Map<String, Bytes> contents = ConfigEntry.values(wanted);
-        if (isNew(contents) && !offer(wanted, trial.isEmpty() ? "" : " as a canary", program)) {
+        if (isNew(contents) && !offer(wanted, trial.isEmpty() ? "" : " as a canary", target)) {
             rejected = Optional.of(contents);
             isSaved &= !trial.isEmpty();
             if (trial.isEmpty() && !ConfigEntry.values(stable).equals(ConfigEntry.values(inUse))) {
-                offer(stable, " to end the canary trial", program);
+                offer(stable, " to end the canary trial", target);
             }
         }
         if (contents.equals(ConfigEntry.values(inUse))) {
@@ -442,10 +442,10 @@ public final class ConfigFollower implements AutoCloseable {
     }
 
     private boolean offer(
-            SortedMap<String, ConfigEntry> files, String how, Consumer<SortedMap<String, ConfigEntry>> program) {
+            SortedMap<String, ConfigEntry> files, String how, Consumer<SortedMap<String, ConfigEntry>> target) {
         List<String> changed = ConfigVersion.differences(ConfigEntry.values(inUse), ConfigEntry.values(files));
         try {
-            program.accept(files);
+            target.accept(files);
             inUse = files;
             LOG.log(INFO, "Applied a configuration change{0}: {1}", how, String.join(", ", changed));
             return true;

@@ -36,7 +36,7 @@ final class ConfigReporter implements AutoCloseable {
 
     private final Client client;
     private final Bytes key;
-    private final ConfigFollower.Program program;
+    private final ConfigFollower.Application target;
     private final ScheduledExecutorService thread = ConfigFollower.newThread("pharos-config-report");
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private volatile Asked asked = new Asked(Map.of(), new ConfigReport.State(0, "", "", "", ""));
@@ -52,10 +52,10 @@ final class ConfigReporter implements AutoCloseable {
     @GuardedBy("this")
     private @Nullable PersistentKey report;
 
-    ConfigReporter(Client client, String key, ConfigFollower.Program program) {
+    ConfigReporter(Client client, String key, ConfigFollower.Application target) {
         this.client = client;
         this.key = Bytes.fromUtf8(key);
-        this.program = program;
+        this.target = target;
     }
 
     /** Takes the questions for this instance, by their keys, and its state after it has seen them. */
@@ -115,11 +115,11 @@ final class ConfigReporter implements AutoCloseable {
             return;
         }
         Bytes value = new ConfigReport(
-                        program.instance(),
+                        target.instance(),
                         questions,
                         now.state(),
                         healthProblem().orElse(""),
-                        program.remark())
+                        target.remark())
                 .encode();
         synchronized (this) {
             if (report == null && !thread.isShutdown()) {
@@ -134,7 +134,7 @@ final class ConfigReporter implements AutoCloseable {
 
     private Optional<String> healthProblem() {
         try {
-            return program.healthProblem();
+            return target.healthProblem();
         } catch (RuntimeException failure) {
             return Optional.of("the health check threw an exception: " + failure);
         }

@@ -13,19 +13,19 @@ import java.util.stream.Stream;
  * @param profile empty for the configuration of all profiles
  * @param separator between the name and the profile, for single keys
  */
-public record ConfigScope(ConfigKeys folder, String name, String profile, String separator) {
+public record ConfigScope(ConfigKeys layout, String name, String profile, String separator) {
     /** Returns the scopes of some names and profiles; a later one overrides an earlier one. */
     public static List<ConfigScope> all(
-            ConfigKeys folder, List<String> names, List<String> profiles, String separator) {
+            ConfigKeys layout, List<String> names, List<String> profiles, String separator) {
         return Stream.concat(Stream.of(""), profiles.stream())
-                .flatMap(profile -> names.stream().map(name -> new ConfigScope(folder, name, profile, separator)))
+                .flatMap(profile -> names.stream().map(name -> new ConfigScope(layout, name, profile, separator)))
                 .distinct()
                 .toList();
     }
 
     /** Returns the prefix of the keys of all profiles. */
     public String prefix() {
-        return folder.prefix() + name;
+        return layout.prefix() + name;
     }
 
     /** Returns the prefix of the single keys. */

@@ -61,7 +61,7 @@ final class Contender {
      */
     private void enter(String value, boolean onlyIfEmpty, Consumer<SessionLostException> onLeaseLost) {
         Txn entry = Txn.when(Compare.absent(position.key()))
-                .then(position.client().hasOwnCalls() ? queue.count() : queue.getLast())
+                .then(position.client().supportsExtensions() ? queue.count() : queue.getLast())
                 .then(position.puts(value))
                 .otherwise(Get.key(position.key()));
         if (onlyIfEmpty) {
@@ -136,7 +136,7 @@ final class Contender {
             succeed();
         } else if (limit.isReached()) {
             checkPosition();
-        } else if (position.client().hasOwnCalls()) {
+        } else if (position.client().supportsExtensions()) {
             awaitTurn();
         } else if (last.isPresent()) {
             awaitPredecessor(last.get(), position.revision());

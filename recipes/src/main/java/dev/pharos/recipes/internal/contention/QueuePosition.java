@@ -239,7 +239,7 @@ public final class QueuePosition implements SessionListener {
      * until the commit.
      */
     public CompletableFuture<Void> releaseEarly() {
-        return releaseBy(() -> client().hasOwnCalls() ? announceAndDelete() : delete());
+        return releaseBy(() -> client().supportsExtensions() ? announceAndDelete() : delete());
     }
 
     /** Records that a transaction has deleted the keys, so that a release needs no request. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 final class ConfigReporterTest extends OwnServerTestBase {
-    private static final class FailingOnce implements ConfigFollower.Program {
+    private static final class FailingOnce implements ConfigFollower.Application {
         private boolean hasFailed;
 
         @Override

@@ -53,7 +53,7 @@ final class ConsoleRouter implements RequestHandler {
         try {
             return route(exchange);
         } catch (PageException rejected) {
-            return exchange.respondAtOnce(ResponseSender.error(rejected));
+            return exchange.respondAndIgnoreBody(ResponseSender.error(rejected));
         }
     }
 
@@ -95,7 +95,7 @@ final class ConsoleRouter implements RequestHandler {
                     .begin(exchange, "/" + path);
         }
         requireMethod(exchange, "GET", "HEAD");
-        return exchange.respondAtOnce(files.find(path)
+        return exchange.respondAndIgnoreBody(files.find(path)
                 .map(file -> toResponse(file, exchange.head()))
                 .orElseGet(CompleteHttpResponse::notFound));
     }

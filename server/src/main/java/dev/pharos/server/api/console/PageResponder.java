@@ -258,7 +258,7 @@ final class PageResponder implements AutoCloseable {
         }
         if (failure instanceof RequestRejectedException rejected) {
             EtcdError error = rejected.error();
-            if (error.wantsNewToken() || error == EtcdError.USER_EMPTY || error == EtcdError.AUTH_FAILED) {
+            if (error.requiresNewToken() || error == EtcdError.USER_EMPTY || error == EtcdError.AUTH_FAILED) {
                 return new PageException(
                         401,
                         "authentication required; log in, or send a password or auth token (" + error.message() + ")");

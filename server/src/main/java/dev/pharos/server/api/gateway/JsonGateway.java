@@ -76,19 +76,19 @@ public final class JsonGateway {
         RequestHead head = exchange.head();
         Optional<MethodDescriptor<Message, Message>> method = GatewayRoutes.method(path);
         if (method.isEmpty()) {
-            return exchange.respondAtOnce(HttpGatewayResponse.errorResponse(404, NOT_FOUND));
+            return exchange.respondAndIgnoreBody(HttpGatewayResponse.errorResponse(404, NOT_FOUND));
         }
         GatewayCall.Settings settings =
                 new GatewayCall.Settings(channel, exchange.executor(), maxMessageBytes, maxOperations, responseMemory);
         if (WebsocketUpgrade.isRequested(head) && !WebsocketUpgrade.isValid(head)) {
-            return exchange.respondAtOnce(
+            return exchange.respondAndIgnoreBody(
                     CompleteHttpResponse.error(400, "Bad Request").with("Sec-WebSocket-Version", "13"));
         }
         if (WebsocketUpgrade.isRequested(head)) {
             return new WebsocketUpgrade(exchange, settings, method.get());
         }
         if (!head.method().equals("POST")) {
-            return exchange.respondAtOnce(HttpGatewayResponse.errorResponse(501, WRONG_METHOD));
+            return exchange.respondAndIgnoreBody(HttpGatewayResponse.errorResponse(501, WRONG_METHOD));
         }
         return new HttpGatewayCall(exchange, settings, method.get());
     }

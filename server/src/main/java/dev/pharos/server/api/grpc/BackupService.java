@@ -2,7 +2,7 @@ package dev.pharos.server.api.grpc;
 
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.BackendSnapshot;
-import dev.pharos.kvstore.backup.AccountsHistory;
+import dev.pharos.kvstore.backup.AuthHistory;
 import dev.pharos.kvstore.backup.BackupFeed;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.wire.proto.pharospb.BackupsGrpc;
@@ -31,7 +31,7 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
     private final Supplier<Backend> backend;
     private final Executor readers;
     private final Times times;
-    private final AccountsHistory accounts;
+    private final AuthHistory accounts;
     private final LongConsumer onRestorable;
 
     /** @param onRestorable gets the time, in seconds since 1970, up to which a caller's backup can be restored */
@@ -40,7 +40,7 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
             Supplier<Backend> backend,
             Executor readers,
             Times times,
-            AccountsHistory accounts,
+            AuthHistory accounts,
             LongConsumer onRestorable) {
         this.accounts = accounts;
         this.member = member;

@@ -66,7 +66,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         public CompletionStage<LeaseKeepAliveResponse> apply(long id) {
             long previous = lastRequest;
             lastRequest = System.nanoTime();
-            return lastRequest - previous < BUSY_NANOS ? leases.renew(id) : leases.renewSoon(id);
+            return lastRequest - previous < BUSY_NANOS ? leases.renew(id) : leases.renewBatched(id);
         }
     }
 

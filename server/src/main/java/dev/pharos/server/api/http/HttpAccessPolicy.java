@@ -45,7 +45,7 @@ public record HttpAccessPolicy(
     }
 
     /** Returns a handler for a port that browsers never call, such as the peer port. It allows no other origin. */
-    public static RequestHandler forPrograms(Set<String> ownHosts, RequestHandler next) {
+    public static RequestHandler forNonBrowserClients(Set<String> ownHosts, RequestHandler next) {
         HttpAccessPolicy policy = new HttpAccessPolicy(Set.of(), ownHosts, Set.of(), session -> false);
         return exchange -> policy.rejectHost(exchange) || policy.rejectOrigin(exchange)
                 ? ExchangeListener.IGNORING

@@ -88,7 +88,7 @@ public final class HttpRouter implements RequestHandler {
     /** Creates the router for metrics URLs, which serve only the monitoring pages. */
     public static RequestHandler forMonitoring(Monitoring monitoring, Set<String> ownHosts) {
         Map<String, RequestHandler> pages = monitoringPages(monitoring);
-        return HttpAccessPolicy.forPrograms(
+        return HttpAccessPolicy.forNonBrowserClients(
                 ownHosts, exchange -> handle(exchange, pages.get(exchange.head().path())));
     }
 
@@ -135,7 +135,7 @@ public final class HttpRouter implements RequestHandler {
         }
         access.addCorsHeaders(exchange);
         if (exchange.head().method().equals("OPTIONS")) {
-            return exchange.respondAtOnce(CompleteHttpResponse.empty(200));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.empty(200));
         }
         return route(exchange);
     }
@@ -153,7 +153,7 @@ public final class HttpRouter implements RequestHandler {
         String path = exchange.head().path();
         if (gateway.isPresent() && (path.startsWith(GATEWAY) || path.startsWith(BETA_GATEWAY))) {
             if (exchange.tlsSession().filter(access.namesUser()).isPresent()) {
-                return exchange.respondAtOnce(CompleteHttpResponse.error(400, COMMON_NAME_IGNORED));
+                return exchange.respondAndIgnoreBody(CompleteHttpResponse.error(400, COMMON_NAME_IGNORED));
             }
             return gateway.get().begin(exchange, GATEWAY + path.substring(path.indexOf('/', 1) + 1));
         }
@@ -161,7 +161,7 @@ public final class HttpRouter implements RequestHandler {
     }
 
     private static ExchangeListener handle(HttpServerExchange exchange, @Nullable RequestHandler page) {
-        return page != null ? page.handle(exchange) : exchange.respondAtOnce(CompleteHttpResponse.notFound());
+        return page != null ? page.handle(exchange) : exchange.respondAndIgnoreBody(CompleteHttpResponse.notFound());
     }
 
     /** Writes the content of a page. Called on the executor for slow pages. */

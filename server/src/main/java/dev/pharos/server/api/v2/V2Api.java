@@ -102,11 +102,11 @@ public final class V2Api implements RequestHandler, AutoCloseable {
             if (route.matches(exchange.head().path())) {
                 return route.methods().contains(exchange.head().method())
                         ? V2Call.begin(exchange, route, shared)
-                        : exchange.respondAtOnce(
+                        : exchange.respondAndIgnoreBody(
                                 CompleteHttpResponse.methodNotAllowed(String.join(",", route.methods())));
             }
         }
-        return exchange.respondAtOnce(CompleteHttpResponse.notFound());
+        return exchange.respondAndIgnoreBody(CompleteHttpResponse.notFound());
     }
 
     /** The number of open watches. */

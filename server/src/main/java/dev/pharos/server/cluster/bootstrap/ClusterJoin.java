@@ -179,7 +179,7 @@ final class ClusterJoin {
         for (ClusterMember member : running) {
             Optional<String> version = clusterVersion(member, sources.peerClient());
             isReported |= version.isPresent();
-            version.flatMap(EtcdVersions::findJoinObstacle).ifPresent(obstacle -> {
+            version.flatMap(EtcdVersions::findIncompatibility).ifPresent(obstacle -> {
                 throw new ServerStartException(INCOMPATIBLE + ": " + obstacle);
             });
         }

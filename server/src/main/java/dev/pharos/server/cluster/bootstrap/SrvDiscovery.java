@@ -111,7 +111,7 @@ final class SrvDiscovery {
         String failure = null;
         int unnamed = 0;
         try {
-            for (SrvRecord record : srvResolver.places("_" + service + "._tcp." + domain)) {
+            for (SrvRecord record : srvResolver.resolve("_" + service + "._tcp." + domain)) {
                 String url = scheme.label() + "://" + record.hostAndPort();
                 try {
                     ServerUrl own = ownUrls.get(resolve(record.host(), record.port()));

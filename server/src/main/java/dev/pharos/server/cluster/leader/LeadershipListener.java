@@ -5,7 +5,7 @@ import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.raft.model.RaftEvent;
 import dev.pharos.raft.model.RaftEvent.ImpossibleMessage;
 import dev.pharos.raft.model.RaftEvent.LeaderStalled;
-import dev.pharos.raft.model.RaftEvent.RoleTaken;
+import dev.pharos.raft.model.RaftEvent.RoleChanged;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.statemachine.RaftObserver;
@@ -64,7 +64,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
 
     @Override
     public void onEvent(RaftEvent event) {
-        if (event instanceof RoleTaken taken) {
+        if (event instanceof RoleChanged taken) {
             impossibleHeartbeats = 0;
             onRoleChange(taken);
         } else if (event instanceof LeaderStalled stalled) {
@@ -120,7 +120,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
         }
     }
 
-    private void onRoleChange(RoleTaken taken) {
+    private void onRoleChange(RoleChanged taken) {
         synchronized (this) {
             detectRestart(taken);
             if (taken.role() == RoleName.LEADER) {
@@ -144,7 +144,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
     }
 
     /** Cold JVMs under heavy load often hold another election, which must not end the leases' grace period. */
-    private void detectRestart(RoleTaken taken) {
+    private void detectRestart(RoleChanged taken) {
         if (taken.leader() == 0) {
             electionTerm = taken.role() == RoleName.PRE_CANDIDATE ? electionTerm : taken.term();
         } else if (!hasKnownLeader) {

@@ -95,7 +95,7 @@ public final class PeerApiRouter implements RequestHandler {
                 readMessage(exchange, IsWatchedRequest.parser(), request -> isWatched(exchange, request));
             case "/members/hashkv" -> hash(exchange);
             case "/downgrade/enabled" -> isDowngrading(exchange);
-            default -> exchange.respondAtOnce(CompleteHttpResponse.notFound());
+            default -> exchange.respondAndIgnoreBody(CompleteHttpResponse.notFound());
         };
     }
 
@@ -180,7 +180,7 @@ public final class PeerApiRouter implements RequestHandler {
     private ExchangeListener hash(HttpServerExchange exchange) {
         String requestedCluster = exchange.head().header(LocalMember.CLUSTER).orElse("");
         if (exchange.head().isGet() && !requestedCluster.isEmpty() && !requestedCluster.equals(clusterId)) {
-            return exchange.respondAtOnce(CompleteHttpResponse.error(412, "cluster ID mismatch"));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.error(412, "cluster ID mismatch"));
         }
         return readRequest(exchange, "GET", body -> {
             try {
@@ -211,7 +211,7 @@ public final class PeerApiRouter implements RequestHandler {
     /** Tells a joining member whether a downgrade of the cluster is in progress. */
     private ExchangeListener isDowngrading(HttpServerExchange exchange) {
         if (!exchange.head().isGet()) {
-            return exchange.respondAtOnce(CompleteHttpResponse.methodNotAllowed("GET"));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.methodNotAllowed("GET"));
         }
         downgrades.isActive().whenComplete((isActive, failure) -> {
             CompleteHttpResponse response = failure == null
@@ -257,7 +257,7 @@ public final class PeerApiRouter implements RequestHandler {
     /** Reads the whole body, or rejects the request at once if its method is wrong. */
     private static ExchangeListener readRequest(HttpServerExchange exchange, String method, Consumer<byte[]> onBody) {
         if (!exchange.head().method().equals(method)) {
-            return exchange.respondAtOnce(CompleteHttpResponse.methodNotAllowed(method));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.methodNotAllowed(method));
         }
         return new BodyAggregator(exchange, MAX_REQUEST_BYTES) {
             @Override

@@ -54,9 +54,9 @@ public final class PeerRequestRouter implements RequestHandler {
 
     private ExchangeListener members(HttpServerExchange exchange) {
         if (!exchange.head().isGet()) {
-            return exchange.respondAtOnce(CompleteHttpResponse.methodNotAllowed("GET"));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.methodNotAllowed("GET"));
         }
         CompleteHttpResponse members = PeerApiRouter.memberList(cluster.get().sorted());
-        return exchange.respondAtOnce(members.with(LocalMember.CLUSTER, Long.toHexString(clusterId)));
+        return exchange.respondAndIgnoreBody(members.with(LocalMember.CLUSTER, Long.toHexString(clusterId)));
     }
 }

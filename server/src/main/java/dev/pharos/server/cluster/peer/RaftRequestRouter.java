@@ -42,66 +42,66 @@ final class RaftRequestRouter implements RequestHandler {
             case "/raft" -> readPost(exchange, () -> new RaftMessageRequest(exchange));
             case "/raft/snapshot" -> readPost(exchange, () -> snapshotReceiver.begin(exchange));
             case "/raft/probing" -> respondToProbe(exchange);
-            default -> exchange.respondAtOnce(CompleteHttpResponse.notFound());
+            default -> exchange.respondAndIgnoreBody(CompleteHttpResponse.notFound());
         };
     }
 
     private static ExchangeListener respondToProbe(HttpServerExchange exchange) {
-        return exchange.respondAtOnce(CompleteHttpResponse.of(
+        return exchange.respondAndIgnoreBody(CompleteHttpResponse.of(
                 200, CompleteHttpResponse.TEXT, "{\"OK\":true,\"Now\":\"" + Instant.now() + "\"}\n"));
     }
 
     private ExchangeListener readPost(HttpServerExchange exchange, Supplier<ExchangeListener> bodyReader) {
         if (!exchange.head().method().equals("POST")) {
-            return exchange.respondAtOnce(CompleteHttpResponse.methodNotAllowed("POST"));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.methodNotAllowed("POST"));
         }
         exchange.addHeader(LocalMember.CLUSTER, Long.toHexString(context.self().clusterId()));
         Optional<String> rejection = PeerRequestHeaders.rejection(exchange.head(), context.self());
         if (rejection.isPresent()) {
-            return exchange.respondAtOnce(CompleteHttpResponse.error(412, rejection.get()));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.error(412, rejection.get()));
         }
         PeerRequestHeaders.sender(exchange.head())
                 .ifPresent(sender -> registry.addUnknownPeer(sender, PeerRequestHeaders.peerUrls(exchange.head())));
         if (!context.inbox().isAttached()) {
-            return exchange.respondAtOnce(CompleteHttpResponse.error(503, "the member is starting"));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.error(503, "the member is starting"));
         }
         return bodyReader.get();
     }
 
     private ExchangeListener stream(HttpServerExchange exchange, String typeAndReceiver) {
         if (!exchange.head().isGet()) {
-            return exchange.respondAtOnce(CompleteHttpResponse.methodNotAllowed("GET"));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.methodNotAllowed("GET"));
         }
         exchange.addHeader(LocalMember.VERSION, context.self().serverVersion());
         exchange.addHeader(LocalMember.CLUSTER, Long.toHexString(context.self().clusterId()));
         Optional<String> rejection = PeerRequestHeaders.rejection(exchange.head(), context.self());
         if (rejection.isPresent()) {
-            return exchange.respondAtOnce(CompleteHttpResponse.error(412, rejection.get()));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.error(412, rejection.get()));
         }
         int slash = typeAndReceiver.indexOf('/');
         Optional<StreamType> type =
                 StreamType.ofPathName(slash < 0 ? typeAndReceiver : typeAndReceiver.substring(0, slash));
         if (slash < 0 || type.isEmpty()) {
-            return exchange.respondAtOnce(CompleteHttpResponse.error(404, "invalid path"));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.error(404, "invalid path"));
         }
         Optional<Long> receiver = PeerRequestHeaders.memberId(typeAndReceiver.substring(slash + 1));
         return receiver.isEmpty()
-                ? exchange.respondAtOnce(CompleteHttpResponse.error(404, "invalid from"))
+                ? exchange.respondAndIgnoreBody(CompleteHttpResponse.error(404, "invalid from"))
                 : openStream(exchange, type.get(), receiver.get());
     }
 
     private ExchangeListener openStream(HttpServerExchange exchange, StreamType type, long receiver) {
         if (registry.isRemoved(receiver)) {
-            return exchange.respondAtOnce(CompleteHttpResponse.error(410, "removed member"));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.error(410, "removed member"));
         }
         Optional<PeerConnections> peer = registry.member(receiver);
         if (peer.isEmpty()) {
             registry.addUnknownPeer(receiver, PeerRequestHeaders.peerUrls(exchange.head()));
-            return exchange.respondAtOnce(CompleteHttpResponse.error(404, "error sender not found"));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.error(404, "error sender not found"));
         }
         String addressee = exchange.head().header(LocalMember.TO).orElse("");
         if (!addressee.equals(Long.toHexString(context.self().id()))) {
-            return exchange.respondAtOnce(CompleteHttpResponse.error(412, "to field mismatch"));
+            return exchange.respondAndIgnoreBody(CompleteHttpResponse.error(412, "to field mismatch"));
         }
         peer.get().setLacksV2(PeerRequestHeaders.lacksV2(exchange.head()));
         // Accept the stream first, so that it exists when the peer sees the response.

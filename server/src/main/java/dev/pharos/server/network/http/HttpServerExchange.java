@@ -142,7 +142,7 @@ public final class HttpServerExchange {
     }
 
     /** Responds to a request whose body doesn't matter, and returns the listener for its handler to return. */
-    public ExchangeListener respondAtOnce(CompleteHttpResponse response) {
+    public ExchangeListener respondAndIgnoreBody(CompleteHttpResponse response) {
         respond(response);
         return ExchangeListener.IGNORING;
     }

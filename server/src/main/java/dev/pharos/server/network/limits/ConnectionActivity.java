@@ -34,7 +34,8 @@ public final class ConnectionActivity {
         Attribute<ConnectionActivity> attribute = connection.attr(KEY);
         if (attribute.get() == null) {
             attribute.setIfAbsent(new ConnectionActivity(new Tenant(
-                    Tenant.Kind.STRANGER, Tenant.of(connection.remoteAddress()).name())));
+                    Tenant.Kind.UNIDENTIFIED,
+                    Tenant.of(connection.remoteAddress()).name())));
         }
         return attribute.get();
     }
@@ -68,14 +69,14 @@ public final class ConnectionActivity {
 
     private Tenant payer() {
         Tenant owner = tenant;
-        return owner.kind() == Tenant.Kind.STRANGER ? owner : new Tenant(Tenant.Kind.CONNECTIONS, owner.toString());
+        return owner.kind() == Tenant.Kind.UNIDENTIFIED ? owner : new Tenant(Tenant.Kind.CONNECTIONS, owner.toString());
     }
 
     public void onCall(Tenant caller) {
         if (caller.isAnonymous()) {
             return;
         }
-        boolean wasStranger = tenant.kind() == Tenant.Kind.STRANGER;
+        boolean wasStranger = tenant.kind() == Tenant.Kind.UNIDENTIFIED;
         tenant = caller;
         if (wasStranger) {
             synchronized (this) {

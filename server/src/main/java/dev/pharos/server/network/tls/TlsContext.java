@@ -1,6 +1,6 @@
 package dev.pharos.server.network.tls;
 
-import dev.pharos.server.config.SecurityOptions.TlsCallers;
+import dev.pharos.server.config.SecurityOptions.TlsClientAuth;
 import dev.pharos.server.config.SecurityOptions.TlsFiles;
 import dev.pharos.server.config.SecurityOptions.TlsPolicy;
 import dev.pharos.server.config.SecuritySetupException;
@@ -437,7 +437,7 @@ public final class TlsContext implements AutoCloseable {
                     : String.valueOf(rejected.getMessage());
         }
 
-        private static void checkAllowedNames(X509Certificate leaf, TlsCallers allowed) throws CertificateException {
+        private static void checkAllowedNames(X509Certificate leaf, TlsClientAuth allowed) throws CertificateException {
             if (!allowed.commonNames().isEmpty()
                     && !allowed.commonNames().contains(CertificateNames.commonName(leaf))) {
                 throw new CertificateException(

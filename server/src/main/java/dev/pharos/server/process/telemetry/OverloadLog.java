@@ -17,7 +17,7 @@ public final class OverloadLog {
     private OverloadLog() {}
 
     /** Counts the rejections of tenants that exceed their memory share, and logs them at a limited rate. */
-    public static Consumer<Tenant> overdrafts(ServerLog log, Counter rejections) {
+    public static Consumer<Tenant> shareRejections(ServerLog log, Counter rejections) {
         LogThrottle throttle = new LogThrottle();
         return tenant -> {
             rejections.increment();
@@ -37,7 +37,7 @@ public final class OverloadLog {
      *
      * @param source the kind of connections: clients or members
      */
-    public static LongConsumer refusedConnections(ServerLog log, String source) {
+    public static LongConsumer rejectedConnections(ServerLog log, String source) {
         LogThrottle throttle = new LogThrottle();
         return heldBytes -> {
             long connections = throttle.eventsToLog();

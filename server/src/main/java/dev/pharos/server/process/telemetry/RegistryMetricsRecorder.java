@@ -78,7 +78,7 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
                         .filter(key -> key.keyType() == DiscoveryKeys.KeyType.INSTANCE
                                 && key.service().length() <= RegistryCensus.MAX_NAME_CHARS)
                         .ifPresent(key -> metrics.expiries
-                                .with(layout.folder(), key.service())
+                                .with(layout.root(), key.service())
                                 .increment()));
             }
         }
@@ -93,18 +93,17 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
         metrics.instances.replaceAll(instances -> metrics.available.replaceAll(available -> {
             for (RegistryCensus census : censuses) {
                 census.count(view, startNanos).forEach((name, service) -> {
-                    available.with(census.folder(), name).add(service.available());
+                    available.with(census.root(), name).add(service.available());
                     service.byStatus()
-                            .forEach((status, count) -> instances
-                                    .with(census.folder(), name, status)
-                                    .add(count));
+                            .forEach((status, count) ->
+                                    instances.with(census.root(), name, status).add(count));
                     // Prometheus sees no increase in a counter that appears with the value 1.
-                    metrics.expiries.with(census.folder(), name);
+                    metrics.expiries.with(census.root(), name);
                 });
             }
         }));
         metrics.reachable.replaceAll(reachable -> censuses.forEach(census -> census.reachable()
-                .forEach((name, count) -> reachable.with(census.folder(), name).add(count))));
+                .forEach((name, count) -> reachable.with(census.root(), name).add(count))));
         recordTopTenants(
                 traffic.sum(Window.MINUTE),
                 traffic.sum(Window.HOUR),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
-import dev.pharos.raft.model.RaftEvent.RoleTaken;
+import dev.pharos.raft.model.RaftEvent.RoleChanged;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.server.config.ServerOptions.HttpOptions.MetricsDetail;
 import dev.pharos.server.observation.log.LogLevel;
@@ -35,16 +35,16 @@ final class LeadershipListenerTest {
 
     @Test
     void the_second_leader_after_a_restart_of_all_members_keeps_the_grace_of_the_leases() {
-        listener.onEvent(new RoleTaken(RoleName.FOLLOWER, 5, 0));
-        listener.onEvent(new RoleTaken(RoleName.FOLLOWER, 5, OTHER));
+        listener.onEvent(new RoleChanged(RoleName.FOLLOWER, 5, 0));
+        listener.onEvent(new RoleChanged(RoleName.FOLLOWER, 5, OTHER));
 
         assertThat(secondsLeftAfterLeading(6)).isZero();
     }
 
     @Test
     void a_member_that_restarted_alone_gives_no_grace() {
-        listener.onEvent(new RoleTaken(RoleName.PRE_CANDIDATE, 5, 0));
-        listener.onEvent(new RoleTaken(RoleName.FOLLOWER, 5, OTHER));
+        listener.onEvent(new RoleChanged(RoleName.PRE_CANDIDATE, 5, 0));
+        listener.onEvent(new RoleChanged(RoleName.FOLLOWER, 5, OTHER));
 
         assertThat(secondsLeftAfterLeading(6)).isNegative();
     }
@@ -52,8 +52,8 @@ final class LeadershipListenerTest {
     /** Returns the remaining TTL of a lease that wasn't renewed; it is negative if the lease has expired. */
     private long secondsLeftAfterLeading(long term) {
         LongStream.rangeClosed(1, 2000).forEach(id -> leases.grant(id, 2));
-        listener.onEvent(new RoleTaken(RoleName.CANDIDATE, term, 0));
-        listener.onEvent(new RoleTaken(RoleName.LEADER, term, SELF));
+        listener.onEvent(new RoleChanged(RoleName.CANDIDATE, term, 0));
+        listener.onEvent(new RoleChanged(RoleName.LEADER, term, SELF));
         listener.termStarted(term);
         clock.addAndGet(TimeUnit.SECONDS.toNanos(10));
         return leases.timeToLive(1).orElseThrow().remainingSeconds();

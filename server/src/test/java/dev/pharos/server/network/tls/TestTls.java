@@ -1,6 +1,6 @@
 package dev.pharos.server.network.tls;
 
-import dev.pharos.server.config.SecurityOptions.TlsCallers;
+import dev.pharos.server.config.SecurityOptions.TlsClientAuth;
 import dev.pharos.server.config.SecurityOptions.TlsFiles;
 import dev.pharos.server.config.SecurityOptions.TlsPolicy;
 import dev.pharos.server.observation.log.ServerLog;
@@ -14,7 +14,7 @@ public final class TestTls {
     /** Returns a context without certificates of its own, which trusts the CAs of the JVM. */
     public static TlsContext withoutFiles() {
         Optional<String> none = Optional.empty();
-        TlsCallers anyone = new TlsCallers(false, List.of(), List.of(), true);
+        TlsClientAuth anyone = new TlsClientAuth(false, List.of(), List.of(), true);
         TlsFiles files = new TlsFiles(none, none, none, none, none, none, anyone, false);
         return new TlsContext(
                 "peers", files, new TlsPolicy(List.of(), "TLS1.2", none, 1), () -> {}, ServerLog.silent());

@@ -66,7 +66,7 @@ class AgentApisTest extends ProcessFixture {
                         "--listen-addr=off",
                         "--dns-addr=off",
                         "--http-addr=off"))
-                .awaitOutput("has answered");
+                .awaitOutput("; services: ");
         await().until(() -> get("http://127.0.0.1:" + eureka + "/eureka/apps").contains("<applications>"));
     }
 

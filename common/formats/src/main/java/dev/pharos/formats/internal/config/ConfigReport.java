@@ -15,10 +15,10 @@ import java.util.stream.Stream;
  *
  * @param instance a human-readable name, such as HOST:PORT
  * @param questions the keys of the questions that it answers
- * @param illness why the instance is unhealthy; empty if it is healthy
+ * @param healthProblem why the instance is unhealthy; empty if it is healthy
  * @param remark additional information for the operator, or empty
  */
-public record ConfigReport(String instance, List<String> questions, State state, String illness, String remark) {
+public record ConfigReport(String instance, List<String> questions, State state, String healthProblem, String remark) {
     private static final int MAX_TEXT_CHARS = 1000;
 
     /**
@@ -40,7 +40,7 @@ public record ConfigReport(String instance, List<String> questions, State state,
         if (!state.rejection.isEmpty()) {
             return "rejected";
         }
-        if (!illness.isEmpty()) {
+        if (!healthProblem.isEmpty()) {
             return "unhealthy";
         }
         return state.trial.isEmpty() ? "current" : "canary";
@@ -48,7 +48,7 @@ public record ConfigReport(String instance, List<String> questions, State state,
 
     /** Returns the rejection, the health problem and the remark in one line. */
     public String details() {
-        return Stream.of(state.rejection, illness, remark)
+        return Stream.of(state.rejection, healthProblem, remark)
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
     }
@@ -64,7 +64,7 @@ public record ConfigReport(String instance, List<String> questions, State state,
         json.addProperty("newestHash", state.newestHash);
         json.addProperty("trial", state.trial);
         json.addProperty("refusal", shorten(state.rejection));
-        json.addProperty("illness", shorten(illness));
+        json.addProperty("illness", shorten(healthProblem));
         json.addProperty("remark", shorten(remark));
         return Bytes.fromUtf8(json.toString());
     }

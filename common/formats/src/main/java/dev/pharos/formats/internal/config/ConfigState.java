@@ -176,9 +176,8 @@ public final class ConfigState {
     public Plan plan(SortedMap<String, Bytes> target, Origin origin) {
         List<String> changed = ConfigVersion.differences(files, target);
         if (changed.size() > MAX_CHANGED_FILES) {
-            throw new IllegalStateException(
-                    "a version can change at most " + MAX_CHANGED_FILES + " files, but this version changes "
-                            + changed.size());
+            throw new IllegalStateException("a version can change at most " + MAX_CHANGED_FILES
+                    + " files, but this version changes " + changed.size());
         }
         if (markers(Kind.LIVE).findAny().isPresent()) {
             throw new IllegalStateException(

@@ -117,7 +117,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
     }
 
     /** Extends Spring Cloud's refresher to reuse its code for reloading the environment. */
-    private final class Refresh extends ConfigDataContextRefresher implements ConfigFollower.Program {
+    private final class Refresh extends ConfigDataContextRefresher implements ConfigFollower.Application {
         private final ImportedConfig config;
         private final SpringApplication application;
         private final Map<String, String> pendingRestart = new ConcurrentSkipListMap<>();
@@ -167,7 +167,8 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
                 READ_AT_START.forEach(prefix -> change.trackStartupProperties(prefix, pendingRestart));
                 beansOf(change).stream()
                         .filter(bean -> bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT)
-                        .forEach(bean -> change.trackStartupProperties(bean.getAnnotation().prefix(), pendingRestart));
+                        .forEach(bean -> change.trackStartupProperties(
+                                bean.getAnnotation().prefix(), pendingRestart));
                 LOG.info("Refreshed the configuration from Pharos. Changed: " + change.changed()
                         + (pendingRestart.isEmpty() ? "" : "; " + remark()));
             }
@@ -255,7 +256,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
 
         @Override
         public String instance() {
-            return instance.get().orElseGet(ConfigFollower.Program.super::instance);
+            return instance.get().orElseGet(ConfigFollower.Application.super::instance);
         }
     }
 

@@ -146,7 +146,7 @@ public final class ImportedConfig implements AutoCloseable {
 
     /** Returns whether no link has completed a copy of any of these scopes of another site. */
     boolean lacksCopy(List<ConfigScope> scopes) {
-        if (scopes.get(0).folder().equals(new ConfigKeys(properties.prefix()))) {
+        if (scopes.get(0).layout().equals(new ConfigKeys(properties.prefix()))) {
             return false;
         }
         Map<String, Bytes> values = new HashMap<>();

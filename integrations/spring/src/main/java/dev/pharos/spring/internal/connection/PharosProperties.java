@@ -79,9 +79,8 @@ public record PharosProperties(
                 return Optional.of(new Credentials.PasswordFile(username, Path.of(passwordFile)));
             }
             if (password == null) {
-                throw new IllegalArgumentException(
-                        "the user " + username + " has no password; set pharos.auth.password"
-                                + " or pharos.auth.password-file");
+                throw new IllegalArgumentException("the user " + username + " has no password; set pharos.auth.password"
+                        + " or pharos.auth.password-file");
             }
             return Optional.of(new Credentials.UserPassword(username, password));
         }

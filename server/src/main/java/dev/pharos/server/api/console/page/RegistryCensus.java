@@ -58,8 +58,8 @@ public final class RegistryCensus {
         this.layout = layout;
     }
 
-    public String folder() {
-        return layout.folder();
+    public String root() {
+        return layout.root();
     }
 
     /** Returns the services by name, including those that have recently lost their last instance. */
@@ -105,7 +105,7 @@ public final class RegistryCensus {
 
     private void countElsewhere(Set<String> names, ReadView view, long nowNanos) {
         KeyReader keys = new KeyReader(view, view.revision(), SERVER, TIME_LIMIT);
-        SiteReader sites = new SiteReader(keys, new RegistryReader(keys, layout.folder()));
+        SiteReader sites = new SiteReader(keys, new RegistryReader(keys, layout.root()));
         Map<String, Map<String, Service>> bySite = new HashMap<>();
         sites.links().stream()
                 .filter(link -> link.isUsable() && link.prefix().equals(layout.rootPrefix()))
@@ -157,7 +157,7 @@ public final class RegistryCensus {
     private Service read(String name, KeyReader keys, Version version) {
         Map<String, Integer> byStatus = new HashMap<>();
         int[] available = {0};
-        new RegistryReader(keys, layout.folder()).forEachInstance(name, instance -> {
+        new RegistryReader(keys, layout.root()).forEachInstance(name, instance -> {
             byStatus.merge(instance.status(), 1, Integer::sum);
             available[0] += instance.takesCalls() ? 1 : 0;
             return true;

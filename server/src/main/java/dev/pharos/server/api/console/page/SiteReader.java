@@ -74,7 +74,7 @@ final class SiteReader {
         boolean isLocal = site.equals(SiteShare.LOCAL);
         RegistryReader reader = isLocal
                 ? local
-                : new RegistryReader(keys, new SiteKeys(site).copyOf(registry).folder());
+                : new RegistryReader(keys, new SiteKeys(site).copyOf(registry).root());
         List<ServiceInstance> instances = new ArrayList<>();
         if (isLocal || link.filter(SiteLink::isUsable).isPresent()) {
             reader.forEachInstance(service, instance -> {

@@ -83,7 +83,7 @@ final class SitesPage {
     private boolean belongsElsewhere(String service) {
         return otherSitesOf(service)
                 .map(site -> new RegistryReader(
-                        request.keys(), site.copyOf(local.layout()).folder()))
+                        request.keys(), site.copyOf(local.layout()).root()))
                 .anyMatch(copy -> copy.hasInstances(service)
                         || request.keys().changes(copy.rangeOf(service, KeyType.INSTANCE), 1).stream()
                                 .anyMatch(change ->

@@ -6,7 +6,7 @@ import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseCount;
-import dev.pharos.kvstore.quota.TenantQuotas.Standing;
+import dev.pharos.kvstore.quota.TenantQuotas.QuotaUsage;
 import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.diagnostics.ClusterSnapshot;
@@ -116,7 +116,7 @@ final class TopPage {
                         Lists.transform(request.sources().usage().quotas(), standing -> describe(standing, auth)));
     }
 
-    private static JsonBuilder describe(Standing standing, AuthState auth) {
+    private static JsonBuilder describe(QuotaUsage standing, AuthState auth) {
         Quota quota = standing.quota();
         return new JsonBuilder()
                 .with("kind", quota.subject().kind().label())
