@@ -189,10 +189,31 @@ class LauncherTest {
         assertThat(Files.readAllLines(root.resolve("builds")))
                 .singleElement()
                 .asString()
-                .contains("-Pquick", "server,cli,haproxy-template,agent,samples");
+                .contains("-Pquick");
         assertThat(root.resolve("target/distribution/lib"))
                 .isDirectoryContaining("glob:**/pharos-server-1.jar")
                 .isDirectoryContaining("glob:**/pharos-cli-1.jar");
+    }
+
+    @Test
+    void a_member_builds_only_the_server_until_a_tool_has_been_built() throws IOException, InterruptedException {
+        Path script = Launcher.install(folder.resolve("tree"), "pharos");
+        Map<String, String> environment = maven("""
+                modules=$(echo "$*" | sed 's/.*-pl \\([^ ]*\\).*/\\1/')
+                echo "$modules" >>builds
+                for module in $(echo "$modules" | tr , ' '); do
+                    mkdir -p $module/target/quick/home/lib && : >$module/target/quick/home/lib/pharos-$module-1.jar
+                done
+                """);
+        Launcher.program(folder.resolve("tree/common/wire/src/main/A.java"), "");
+        run(script, environment);
+        assertThat(Launcher.run(script, folder, environment, "doctor").out()).contains("PharosMain>");
+        Path jar = folder.resolve("tree/target/distribution/lib/pharos-server-1.jar");
+        Files.setLastModifiedTime(jar, FileTime.from(Instant.now().minusSeconds(60)));
+        run(script, environment);
+
+        String all = "server,cli,haproxy-template,agent,samples";
+        assertThat(Files.readAllLines(folder.resolve("tree/builds"))).containsExactly("server", all, all);
     }
 
     /** The result is the same for Ctrl-C and other interruptions. */
