@@ -192,7 +192,8 @@ class LauncherTest {
                 .contains("-Pquick");
         assertThat(root.resolve("target/distribution/lib"))
                 .isDirectoryContaining("glob:**/pharos-server-1.jar")
-                .isDirectoryContaining("glob:**/pharos-cli-1.jar");
+                .as("only the jars of the modules that the launcher asked Maven to build")
+                .isDirectoryNotContaining("glob:**/pharos-cli-1.jar");
     }
 
     @Test
