@@ -70,8 +70,8 @@ record PreflightCheck(ServerOptions options, ServerLog log) {
 
     /** Returns a one-sentence log message that explains why startup failed and what to do about it. */
     static String describe(Throwable failure) {
-        if (failure instanceof ListenException rejected && rejected.takenPort().isPresent()) {
-            int port = rejected.takenPort().getAsInt();
+        if (failure instanceof ListenException listen && listen.takenPort().isPresent()) {
+            int port = listen.takenPort().getAsInt();
             return "port " + port + " is in use by "
                     + ListeningProcess.find(port).orElse("another process")
                     + "; stop that process, or start this server on other ports with: " + commandForAnotherServer();

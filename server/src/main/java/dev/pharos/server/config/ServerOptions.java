@@ -81,7 +81,7 @@ public record ServerOptions(
      *
      * @param heartbeat interval of the leader's heartbeats, and the length of a tick
      * @param election election timeout: how long a follower waits without a leader
-     * @param initialElectionTickAdvance whether the first election starts earlier
+     * @param initialElectionTickAdvance accepted for compatibility; has no effect
      * @param snapshotCount applied entries between two snapshots
      * @param snapshotCatchupEntries entries kept from before a snapshot, for members that lag
      */

@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public final class SnapshotHeaderCodec {
     private static final String ADVICE =
-            "etcd 3.4 and 3.5 send their v2 keys in this frame; raise PHAROS_HEAP to 16 times the frame size";
+            "etcd 3.4 and 3.5 send their v2 keys in this frame; increase PHAROS_HEAP to 16 times the frame size";
 
     private final int maxBytes;
 
