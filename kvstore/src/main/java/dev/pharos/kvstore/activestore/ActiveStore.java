@@ -302,12 +302,12 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
                 if (!backend.isInUse()) {
                     DurableDirectories.remove(backend.directory());
                 }
-            } catch (UncheckedIOException rejected) {
+            } catch (UncheckedIOException failure) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "cannot delete the replaced store in " + backend.directory()
                                 + "; it will be deleted at the next start",
-                        rejected);
+                        failure);
             } catch (InterruptedException interruption) {
                 Thread.currentThread().interrupt();
             }

@@ -46,7 +46,7 @@ public record SiteShare(
         }
         return (site.equals(LOCAL) ? "this site" : "site " + site) + ": " + Math.round(share * 100)
                 + "% of the calls, " + available + " available"
-                + (mayLackExport() ? " (the service may not be exported)" : "")
+                + (mayLackExport() ? " (the service might not be exported there)" : "")
                 + (isDrained ? ", drained" : "")
                 + link.map(known -> "; " + known.describe(now)).orElse("");
     }

@@ -38,10 +38,10 @@ public record InstanceHealth(BeanFactory beans) {
         if (availability != null
                 && (availability.getLivenessState() == LivenessState.BROKEN
                         || availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC)) {
-            return Optional.of("its liveness state is BROKEN or its readiness state is REFUSING_TRAFFIC");
+            return Optional.of("the liveness state is BROKEN or the readiness state is REFUSING_TRAFFIC");
         }
         if (registered().anyMatch(Registration::isFailing)) {
-            return Optional.of("its health check is failing");
+            return Optional.of("the health check is failing");
         }
         return HAS_ACTUATOR ? Actuator.healthProblem(beans) : Optional.empty();
     }
@@ -52,7 +52,7 @@ public record InstanceHealth(BeanFactory beans) {
             return beans.getBeanProvider(HealthEndpoint.class).stream()
                     .map(endpoint -> endpoint.health().getStatus())
                     .filter(status -> status.equals(Status.DOWN) || status.equals(Status.OUT_OF_SERVICE))
-                    .map(status -> "its Actuator health status is " + status)
+                    .map(status -> "the Actuator health status is " + status)
                     .findFirst();
         }
     }

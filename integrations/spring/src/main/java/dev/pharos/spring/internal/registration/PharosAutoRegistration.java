@@ -158,7 +158,7 @@ public final class PharosAutoRegistration implements AutoServiceRegistration, Sm
     private void deregisterAll(Registration registration) {
         // The discovery client reports this, too, but to the JDK's logging, which stops when the JVM begins to exit.
         if (registration.state() != RegistrationState.REGISTERED) {
-            LOG.warn("Consumers may not be notified that " + instance + " is stopping: " + registration.problem());
+            LOG.warn("Consumers might not be notified that " + instance + " is stopping: " + registration.problem());
         }
         hooks().forEach(hook -> hook.postProcessBeforeStopRegister(instance));
         registry.close();
