@@ -97,13 +97,13 @@ final class GrantServiceTest {
 
     @Test
     void a_repetition_takes_nothing_away() throws InterruptedException {
-        assertThat(grant("chain --calls chain").out()).contains("readwrite  discovery.followers/chain/", "password");
+        assertThat(grant("chain --calls chain").out()).contains("readwrite  discovery.followers/chain/", "Password");
 
         ProgramResult again = grant("chain");
 
         assertThat(again.out())
                 .contains("readwrite  discovery.followers/chain/")
-                .doesNotContain("password");
+                .doesNotContain("Password");
         assertThat(again.err()).contains("keeps its password");
     }
 
