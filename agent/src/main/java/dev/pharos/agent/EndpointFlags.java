@@ -119,7 +119,7 @@ final class EndpointFlags {
     @Option(names = "--max-send-bytes", paramLabel = "BYTES", description = "maximum size of a client request")
     int maxRequestBytes = 16 << 20;
 
-    @Option(names = "--max-concurrent-streams", paramLabel = "NUMBER", description = "maximum calls per connection")
+    @Option(names = "--max-concurrent-streams", paramLabel = "NUMBER", description = "open call limit per connection")
     long maxCalls = Integer.MAX_VALUE;
 
     @Option(

@@ -40,7 +40,7 @@ final class ImportFlags {
     @Nullable
     List<String> users;
 
-    @Option(names = "--import-password-file", paramLabel = "SITE=FILE", description = "password file for that user")
+    @Option(names = "--import-password-file", paramLabel = "SITE=FILE", description = "file with the login password")
     @Nullable
     List<String> passwordFiles;
 

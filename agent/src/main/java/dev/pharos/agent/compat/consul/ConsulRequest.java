@@ -111,7 +111,7 @@ record ConsulRequest(Request request, User user, String argument) {
 
     /** @param sample has all fields of the items that are to be filtered */
     Predicate<JsonObject> filter(JsonObject sample) {
-        require(request.parameters("filter").size() < 2, "Invalid filter: specify one, and combine with \"and\"");
+        require(request.parameters("filter").size() < 2, "Invalid filter: join multiple filters with \"and\"");
         return text("filter").isBlank() ? item -> true : FilterParser.parse(text("filter"), sample);
     }
 

@@ -72,7 +72,7 @@ final class KeyEndpoints {
         }
         require(
                 call.request().method().equals("GET"),
-                "imported keys are read-only; change the key in its home site,  " + site);
+                "imported keys are read-only; change the key in its home site, " + site);
         if (links.stream().noneMatch(link -> link.isUsable() && call.argument().startsWith(link.prefix()))) {
             throw new HttpStatusException(
                     503, "no working link imports these keys from the site " + site + "; see pharos sites list");

@@ -98,7 +98,7 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
                         + (newest == 0 ? "No version has been published yet." : "The newest version is " + newest + ".")
                         + (state.unrecorded().isEmpty() || newest == 0
                                 ? "\n"
-                                : " A + marks keys that were written directly after that version.\n"),
+                                : " A + means that the instance also has later direct writes.\n"),
                 () -> json);
     }
 
