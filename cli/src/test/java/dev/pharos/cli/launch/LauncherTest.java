@@ -37,7 +37,9 @@ class LauncherTest {
         for (String module : List.of("server", "cli", "agent")) {
             Files.createFile(root.resolve("lib/pharos-" + module + "-1.jar"));
         }
-        return Launcher.install(root, "pharos");
+        Path script = Launcher.install(root, "pharos");
+        Files.copy(Launcher.SCRIPT.resolveSibling("etcdctl"), script.resolveSibling("etcdctl"));
+        return script;
     }
 
     @Test
@@ -59,6 +61,7 @@ class LauncherTest {
         "agent --dns-addr off, AgentMain --dns-addr off",
         "grpc-proxy start, AgentMain grpc-proxy start",
         "help services drain, PharosMain services drain --help",
+        "etcdctl get a, EtcdctlMain get a",
         "cluster status, PharosMain cluster status",
         "nonsense, PharosMain nonsense"
     })
