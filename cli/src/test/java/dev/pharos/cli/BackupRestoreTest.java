@@ -264,7 +264,7 @@ final class BackupRestoreTest {
                         Put.of("brief", "").withLease(brief),
                         Put.of("lasting", "").withLease(lasting)));
         backUp("");
-        assertThat(tryRestore("").out()).contains("TTL is longer than 0s stay listed for one more TTL");
+        assertThat(tryRestore("").out()).contains("Locks and instances stay listed for one more TTL");
         Path dir = folder.resolve("restored");
         // Longer than the TTL that stands in for that of the brief lease, if it has expired by now.
         cluster.succeed("restore --lease-wait 61s --from " + backup + " --data-dir " + dir);
@@ -478,8 +478,9 @@ final class BackupRestoreTest {
             three.member(2).stop();
             three.member(3).stop();
             assertThat(three.succeed(recover + " --dry-run")).contains("are lost, even if they were acknowledged");
+            assertThat(three.run(recover + " --from mistyped").err()).contains("there is no backup in", "mistyped");
             assertThat(three.run(recover).err()).contains("nothing was changed");
-            assertThat(three.succeed(recover + " --yes")).contains("Recovered 1 keys", "--auto-join");
+            assertThat(three.succeed(recover + " --yes")).contains("Recovered 1 key ", "--auto-join");
 
             // As if the command had been killed between its two renames.
             DataDir dir = DataDir.at(three.member(1).dataDir(), Optional.empty());

@@ -227,7 +227,7 @@ final class ConfigCommandsTest {
         write("orders.yml", "a: 2");
 
         assertThat(cluster.run("config pull " + files).err()).contains("Overwrite the local changes to orders.yml?");
-        assertThat(cluster.succeed("config pull --yes " + files)).contains("Skipped", "Pulled 1 files");
+        assertThat(cluster.succeed("config pull --yes " + files)).contains("Skipped", "Pulled 1 file ");
         assertThat(folder.resolve("escape.yml")).doesNotExist();
     }
 

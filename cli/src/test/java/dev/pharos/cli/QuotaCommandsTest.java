@@ -116,7 +116,7 @@ final class QuotaCommandsTest {
 
         third.kv().put(Put.of("leaky/used", "").withLease(used));
         first.kv().get("leaky/used");
-        assertThat(site.succeed("quota clean user leaky --yes")).isEqualTo("Revoked 1 leases.\n");
+        assertThat(site.succeed("quota clean user leaky --yes")).isEqualTo("Revoked 1 lease.\n");
         assertThat(first.leases().find(used)).isPresent();
         ProgramResult unreachable = site.run(
                 "quota clean user leaky --yes --command-timeout 100ms --endpoints 127.0.0.1:" + FreePort.next());

@@ -233,7 +233,7 @@ final class ServicesCommandsTest {
         assertThat(run("list", "-o", "xml").status()).isEqualTo(4);
         assertThat(run("register", "a", "b").status()).isEqualTo(128);
         assertThat(run("register", "a", "--port", "80").err())
-                .isEqualTo("Error: a port must have the form NAME=VALUE: 80\n");
+                .isEqualTo("Error: a port must have the form NAME=VALUE, not \"80\"\n");
     }
 
     @ParameterizedTest

@@ -18,7 +18,7 @@ public final class Confirmation {
         command.out().flush();
         command.err().print(question + " [y/N] ").flush();
         if (!new StandardInputReader(command).nextLineOrRest().strip().matches("(?i)y|yes")) {
-            throw ExitException.error("nothing was changed; to continue, answer yes or add --yes");
+            throw ExitException.error("canceled, and nothing was changed; to skip the confirmation, add --yes");
         }
     }
 }

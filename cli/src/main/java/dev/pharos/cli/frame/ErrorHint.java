@@ -60,8 +60,8 @@ public final class ErrorHint {
 
     private static String connectionHint(EndpointFailures failures) {
         String text = ToolLogging.namingFlags(ByteText.ofUnicode(failures.description()));
-        boolean namesFlag = failures.has(Cause.CONNECTION_REFUSED) || failures.has(Cause.CERTIFICATE);
-        return namesFlag ? text : text + ". Check --endpoints, or raise --command-timeout.";
+        boolean hasAdvice = failures.causes().stream().anyMatch(cause -> cause != Cause.NO_RESPONSE);
+        return hasAdvice ? text : text + ". Check --endpoints, or raise --command-timeout.";
     }
 
     private static String user(ParsedArguments arguments) {

@@ -68,8 +68,8 @@ public final class ErrorHints {
 
     private static final String UNKNOWN_HOST = "unknown host - check the name and the DNS server";
 
-    /** The bytes that a server sent instead of a TLS record, at the end of Netty's message. */
-    private static final Pattern RECEIVED_BYTES = Pattern.compile(": [0-9a-f]{10,}$");
+    /** The bytes that a server sent instead of a TLS record or an HTTP/2 frame, at the end of Netty's message. */
+    private static final Pattern RECEIVED_BYTES = Pattern.compile("(\\. Hex dump for first 5 bytes)?: [0-9a-f]{10,}$");
 
     private ErrorHints() {}
 

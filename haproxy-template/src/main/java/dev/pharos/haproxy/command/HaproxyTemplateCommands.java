@@ -54,7 +54,7 @@ public final class HaproxyTemplateCommands {
     @Command(
             name = "haproxy-template",
             description = "Generates the configuration of HAProxy, or of another application, from the service"
-                    + " registry and keeps it up to date. The default command is run.")
+                    + " registry and keeps it up to date. Without a command, 'run' is used.")
     private static final class Root {}
 
     private static final OptionSpec HELP = OptionSpec.builder("-h", "--help")

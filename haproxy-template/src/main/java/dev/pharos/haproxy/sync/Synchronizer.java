@@ -20,6 +20,7 @@ import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.runtime.UpdatePlan;
 import dev.pharos.haproxy.sync.SyncStatus.Event;
 import dev.pharos.haproxy.sync.SyncStatus.LastChange;
+import dev.pharos.runtime.text.TerminalText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileLockInterruptionException;
@@ -300,8 +301,7 @@ public final class Synchronizer {
     private static String describe(ApplyResult result) {
         return switch (result.method()) {
             case RELOADED -> "reload: " + String.join("; ", result.reasons());
-            case COMMANDS ->
-                result.steps() + (result.steps() == 1 ? " server" : " servers") + " changed without a reload";
+            case COMMANDS -> TerminalText.count(result.steps(), "server") + " changed without a reload";
             case NOTHING, FAILED -> "only the files changed";
         };
     }

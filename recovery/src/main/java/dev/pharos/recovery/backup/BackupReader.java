@@ -87,9 +87,8 @@ public final class BackupReader {
                 return Optional.empty();
             }
             try (BackupArchive archive = openArchive(work)) {
-                return archive.snapshots().stream()
-                        .reduce((earlier, later) -> later)
-                        .map(BackupFile::clusterId);
+                List<BackupFile> snapshots = requireSnapshots(archive);
+                return Optional.of(snapshots.get(snapshots.size() - 1).clusterId());
             }
         }
 
@@ -144,12 +143,17 @@ public final class BackupReader {
         return StoreImage.of(path, moment, work);
     }
 
-    private StoreImage read(Moment moment) throws IOException, InterruptedException {
+    private static List<BackupFile> requireSnapshots(BackupArchive archive) throws IOException {
         List<BackupFile> snapshots = archive.snapshots();
         if (snapshots.isEmpty()) {
-            throw new IllegalStateException(
-                    "there is no backup in " + archive + ": no snapshot was found under snapshots/");
+            throw new IllegalStateException("there is no backup in " + archive + ": the location does not exist or"
+                    + " contains no snapshot. Specify the location that was given to pharos backup --to");
         }
+        return snapshots;
+    }
+
+    private StoreImage read(Moment moment) throws IOException, InterruptedException {
+        List<BackupFile> snapshots = requireSnapshots(archive);
         Optional<BackupFile> latest = moment instanceof Moment.Latest ? findLatest() : Optional.empty();
         List<BackupFile> candidates = new ArrayList<>(
                 snapshots.stream().filter(file -> isAtOrBefore(file, moment)).toList());

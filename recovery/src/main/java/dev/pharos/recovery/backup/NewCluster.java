@@ -94,8 +94,9 @@ public record NewCluster(Path database, long revision, long keys, String token, 
     /** Describes what clients will notice. */
     public String consequences() {
         return "The new cluster starts at revision " + revision + ", so fencing tokens increase and watches restart.\n"
-                + "All earlier leases have ended. Locks and instances whose TTL is longer than "
-                + GoDuration.format(leaseWait) + " stay listed for one more TTL, even if their owners are gone."
+                + "All earlier leases have ended. Locks and instances"
+                + (leaseWait.isZero() ? "" : " whose TTL is longer than " + GoDuration.format(leaseWait))
+                + " stay listed for one more TTL, even if their owners are gone."
                 + (leaseWait.isZero()
                         ? ""
                         : " The members wait for " + GoDuration.format(leaseWait)

@@ -12,6 +12,7 @@ import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.ProgressLine;
+import dev.pharos.runtime.text.TerminalText;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -179,7 +180,7 @@ public final class QuorumRecovery {
         });
         StoreImage image = newerBackup.isPresent() ? newerBackup.get() : imageOf(survivor);
         NewCluster cluster = NewCluster.of(image, options.leaseWait(), work, progress);
-        out.accept("Recovered " + cluster.keys() + " keys as of " + image + ".");
+        out.accept("Recovered " + TerminalText.count(cluster.keys(), "key") + " as of " + image + ".");
         return cluster;
     }
 

@@ -49,7 +49,7 @@ final class MemberFlags {
                         "snapshot-count",
                         UINT64,
                         "10000",
-                        "Number of applied entries between snapshots. Pharos treats the value 10000 as 100000."),
+                        "Applied entries between snapshots. For etcd's default, 10000, Pharos uses 100000."),
                 flag("snapshot-catchup-entries", UINT64, "5000", "Raft log entries to keep after a snapshot."),
                 flag("max-wals", UINT, "5", "Number of old WAL files to keep for lagging members; 0 keeps all."),
                 flag("raft-read-timeout", DURATION, "5s", "Read timeout of peer connections; at least 5s.")

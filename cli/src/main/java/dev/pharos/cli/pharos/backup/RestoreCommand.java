@@ -17,6 +17,7 @@ import dev.pharos.recovery.backup.StoreImage;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.TerminalText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -118,7 +119,8 @@ public final class RestoreCommand implements Command {
     }
 
     private static String text(StoreImage image, NewCluster cluster, Map<String, Path> dirs, String members) {
-        StringBuilder text = new StringBuilder("Restored " + cluster.keys() + " keys as of " + image + ".\n");
+        StringBuilder text =
+                new StringBuilder("Restored " + TerminalText.count(cluster.keys(), "key") + " as of " + image + ".\n");
         text.append(cluster.consequences()).append("Stop all members of the old cluster. Then ");
         text.append(
                 dirs.size() == 1 ? "start this member" : "copy each directory to its machine and start the members");

@@ -377,7 +377,7 @@ public final class UndoCommand {
     }
 
     private static String keys(long count) {
-        return count + (count == 1 ? " key" : " keys");
+        return TerminalText.count(count, "key");
     }
 
     /** All steps of a plan, with only the beginnings of their values. */

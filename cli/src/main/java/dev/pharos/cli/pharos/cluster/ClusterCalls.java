@@ -141,7 +141,9 @@ final class ClusterCalls implements AutoCloseable {
                     return false;
                 });
         if (!isFound) {
-            throw new IllegalStateException("no running member has a leader; see 'pharos cluster status'");
+            throw new IllegalStateException(
+                    "no running member has a leader; start the members that are down, or if a majority"
+                            + " is permanently lost, run pharos cluster recover");
         }
         return found.get(0);
     }

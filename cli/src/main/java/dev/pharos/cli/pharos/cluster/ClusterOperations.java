@@ -324,7 +324,7 @@ final class ClusterOperations implements AutoCloseable {
             StoreImage image = BackupCommands.read(
                     command, ByteText.ofUnicode(words.get(0)), BackupCommands.moment(command), work);
             NewCluster cluster = NewCluster.of(image, BackupCommands.leaseWait(command), work, command.progress());
-            report("Restored " + cluster.keys() + " keys as of " + image + ".");
+            report("Restored " + TerminalText.count(cluster.keys(), "key") + " as of " + image + ".");
             if (size == 0) {
                 createMembers(count);
             }
@@ -407,7 +407,7 @@ final class ClusterOperations implements AutoCloseable {
         if (!status.hasLeader()) {
             throw rejection("is unavailable: " + running + " of its " + members.size() + " members are running"
                     + (hasQuorum ? ", but there is no leader. Check their logs." : ". Run pharos cluster start.")
-                    + " If a majority of the members is permanently lost, see docs/operate/recovery.md");
+                    + " If a majority of the members is permanently lost, run pharos cluster recover");
         }
     }
 

@@ -60,8 +60,10 @@ record MemberProcesses(
     private static boolean allRun(List<LocalMember> members) throws IOException {
         for (LocalMember member : members) {
             if (!member.isRunning()) {
-                throw new IllegalStateException(
-                        member.name() + " exited; its log " + member.log() + " ends with:\n" + member.logTail());
+                String tail = member.logTail().stripTrailing();
+                throw new IllegalStateException(member.name() + " exited; its log " + member.log() + " ends with:\n"
+                        + tail + "\nIf this member has lost its data, run pharos cluster replace " + member.name()
+                        + ". If a majority of the members have, run pharos cluster recover");
             }
         }
         return true;
@@ -73,7 +75,7 @@ record MemberProcesses(
     }
 
     void kill(List<LocalMember> members) throws IOException, InterruptedException {
-        terminate(members, " is dead", "KILL");
+        terminate(members, " was killed; its data is kept", "KILL");
     }
 
     private void terminate(List<LocalMember> members, String result, String... signals)

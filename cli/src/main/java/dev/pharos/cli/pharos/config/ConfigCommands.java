@@ -379,7 +379,9 @@ public final class ConfigCommands {
         }
         JsonObject json = new JsonObject();
         json.addProperty("files", files.size());
-        cluster.print(() -> "Pulled " + files.size() + " files into " + arguments.get(0) + ".\n", () -> json);
+        cluster.print(
+                () -> "Pulled " + TerminalText.count(files.size(), "file") + " into " + arguments.get(0) + ".\n",
+                () -> json);
     }
 
     private String abbreviate(List<String> keys) {

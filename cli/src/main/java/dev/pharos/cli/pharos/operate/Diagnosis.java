@@ -52,9 +52,7 @@ final class Diagnosis {
         line(text, "Checked: ", String.join("; ", checked));
         skipped.forEach(what -> line(text, "Not checked: ", what));
         return text
-                + (problems.isEmpty()
-                        ? "No problem found.\n"
-                        : problems.size() + (problems.size() == 1 ? " problem.\n" : " problems.\n"));
+                + (problems.isEmpty() ? "No problem found.\n" : TerminalText.count(problems.size(), "problem") + ".\n");
     }
 
     /** Lists the parts that use a mebibyte or more. The JSON output has all of them. */
@@ -64,7 +62,7 @@ final class Diagnosis {
                     .filter(part -> part.usedBytes() >= 1 << 20 || part.part().equals("total"))
                     .map(part -> part.part() + " " + (part.usedBytes() >> 20) + " of " + (part.limitBytes() >> 20))
                     .collect(Collectors.joining(", "));
-            line(text, "Memory of " + memory.get(0).process() + ", in MiB: ", parts);
+            line(text, "Memory of " + memory.get(0).process() + " in MiB (caches are normally full): ", parts);
         }
     }
 

@@ -21,6 +21,7 @@ import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.runtime.process.BuildInfo;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ProgressLine;
+import dev.pharos.runtime.text.TerminalText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -213,9 +214,9 @@ public final class DoctorCommand implements Command {
                         ConsolePages.objects(page, "members").stream()
                                 .map(member -> ConsolePages.text(member, "name"))
                                 .toList()));
-        diagnosis.checked.add(ConsolePages.text(page, "keys") + " keys");
+        diagnosis.checked.add(TerminalText.count(page.get("keys").getAsLong(), "key"));
         if (page.has("services")) {
-            diagnosis.checked.add(ConsolePages.text(page, "services") + " services");
+            diagnosis.checked.add(TerminalText.count(page.get("services").getAsLong(), "service"));
         }
         diagnosis.skipped.addAll(ConsolePages.strings(page, "skipped"));
         for (JsonObject part : ConsolePages.objects(page, "memory")) {

@@ -21,6 +21,7 @@ import dev.pharos.formats.internal.Quota.Subject;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.ProgressLine;
+import dev.pharos.runtime.text.TerminalText;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.value.Bytes;
@@ -185,7 +186,7 @@ public final class QuotaCommands {
                 failures.add("only the granting member records a lease's address, so list all members in --endpoints");
             }
             context.print(
-                    () -> "Revoked " + revoked.size() + " leases.\n",
+                    () -> "Revoked " + TerminalText.count(revoked.size(), "lease") + ".\n",
                     () -> new Gson().toJsonTree(Map.of("revoked", revoked.size())));
         }
         if (!failures.isEmpty()) {

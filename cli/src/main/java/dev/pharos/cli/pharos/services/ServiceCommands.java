@@ -163,7 +163,7 @@ public final class ServiceCommands {
         for (String argument : arguments) {
             int equalsIndex = argument.indexOf('=');
             if (equalsIndex <= 0) {
-                throw ExitException.badArguments(what + " must have the form NAME=VALUE: " + argument);
+                throw ExitException.badArguments(what + " must have the form NAME=VALUE, not \"" + argument + "\"");
             }
             pairs.put(argument.substring(0, equalsIndex), argument.substring(equalsIndex + 1));
         }

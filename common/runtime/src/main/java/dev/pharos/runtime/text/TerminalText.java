@@ -14,6 +14,11 @@ public final class TerminalText {
 
     private TerminalText() {}
 
+    /** Returns a number with a regular noun, such as "1 key" or "2 keys". */
+    public static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
     /** Replaces each control character with a question mark, including line breaks. */
     public static String line(String text) {
         return CONTROL.matcher(text).replaceAll("?");

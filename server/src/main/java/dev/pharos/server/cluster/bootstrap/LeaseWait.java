@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Prevents a restored or recovered member from serving while clients may still rely on leases and locks of the former
- * cluster. The time counts from the member's start, because the former cluster may run until then.
+ * cluster. The time counts from the member's start, because the old cluster may run until then.
  */
 public final class LeaseWait {
     private final DataDir dir;
@@ -33,7 +33,7 @@ public final class LeaseWait {
                             Long.parseLong(Files.readString(file).strip()))
                     .minusNanos(System.nanoTime() - startNanos);
             if (!remaining.isNegative()) {
-                log.info("waiting until the leases of the former cluster have expired, so that no lock has two holders")
+                log.info("waiting until the leases of the old cluster have expired, so that no lock has two holders")
                         .with("remaining", remaining.truncatedTo(ChronoUnit.MILLIS))
                         .write();
                 TimeUnit.NANOSECONDS.sleep(remaining.toNanos());
