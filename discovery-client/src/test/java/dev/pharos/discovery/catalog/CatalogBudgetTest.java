@@ -221,7 +221,7 @@ final class CatalogBudgetTest {
                 .withAttributes(new InstanceAttributes("", "", tags, Map.of()));
 
         try (DiscoveryClient discovery = DiscoveryClient.of(client)) {
-            assertThatThrownBy(() -> discovery.register(request)).hasMessageContaining("may have 256 tags");
+            assertThatThrownBy(() -> discovery.register(request)).hasMessageContaining("at most 256 tags");
         }
     }
 }
