@@ -1,7 +1,9 @@
 package dev.pharos.client;
 
 import dev.pharos.testkit.architecture.ArchitectureRules;
+import dev.pharos.testkit.architecture.FrozenApi;
 import dev.pharos.testkit.architecture.PackageMap;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
@@ -22,5 +24,14 @@ final class ArchitectureTest {
     @Test
     void the_client_follows_the_architecture_rules() {
         ArchitectureRules.of(PACKAGES).publicApi().check();
+    }
+
+    @Test
+    void the_public_api_is_compatible_with_the_release() throws IOException {
+        FrozenApi.checkJava(
+                "dev.pharos.client",
+                "dev.pharos.client.rpc.",
+                "dev.pharos.client.RpcClient",
+                "dev.pharos.client.lease.LeaseRpc");
     }
 }

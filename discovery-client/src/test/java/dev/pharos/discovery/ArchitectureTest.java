@@ -1,7 +1,9 @@
 package dev.pharos.discovery;
 
 import dev.pharos.testkit.architecture.ArchitectureRules;
+import dev.pharos.testkit.architecture.FrozenApi;
 import dev.pharos.testkit.architecture.PackageMap;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
@@ -32,5 +34,10 @@ final class ArchitectureTest {
     @Test
     void packages_depend_only_on_what_the_map_allows() {
         ArchitectureRules.of(PACKAGES).publicApi().check();
+    }
+
+    @Test
+    void the_public_api_is_compatible_with_the_release() throws IOException {
+        FrozenApi.checkJava("dev.pharos.discovery");
     }
 }

@@ -1,7 +1,9 @@
 package dev.pharos.recipes;
 
 import dev.pharos.testkit.architecture.ArchitectureRules;
+import dev.pharos.testkit.architecture.FrozenApi;
 import dev.pharos.testkit.architecture.PackageMap;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
@@ -24,5 +26,10 @@ final class ArchitectureTest {
     @Test
     void the_recipes_follow_the_architecture_rules() {
         ArchitectureRules.of(PACKAGES).publicApi().check();
+    }
+
+    @Test
+    void the_public_api_is_compatible_with_the_release() throws IOException {
+        FrozenApi.checkJava("dev.pharos.recipes");
     }
 }

@@ -1,7 +1,9 @@
 package dev.pharos.wire;
 
 import dev.pharos.testkit.architecture.ArchitectureRules;
+import dev.pharos.testkit.architecture.FrozenApi;
 import dev.pharos.testkit.architecture.PackageMap;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class WireArchitectureTest {
@@ -37,5 +39,10 @@ class WireArchitectureTest {
     @Test
     void the_wire_module_follows_the_architecture_rules() {
         ArchitectureRules.of(PACKAGES).publicApi().check();
+    }
+
+    @Test
+    void the_public_api_is_compatible_with_the_release() throws IOException {
+        FrozenApi.checkJava("dev.pharos.wire", "dev.pharos.wire.proto.");
     }
 }

@@ -25,8 +25,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Lists the content of the compiled schemas as rows, in the format of the contract's tables. */
-final class CompiledSchema {
-    static final List<FileDescriptor> FILES = List.of(
+record CompiledSchema(List<FileDescriptor> files) {
+    static final CompiledSchema ETCD = new CompiledSchema(List.of(
             KvProto.getDescriptor(),
             AuthProto.getDescriptor(),
             RpcProto.getDescriptor(),
@@ -40,40 +40,38 @@ final class CompiledSchema {
             RaftProto.getDescriptor(),
             RecordProto.getDescriptor(),
             SnapProto.getDescriptor(),
-            HealthProto.getDescriptor());
+            HealthProto.getDescriptor()));
 
-    private CompiledSchema() {}
-
-    static List<String> messageRows() {
+    List<String> messageRows() {
         return messages()
                 .map(message -> ContractTable.row(message.getFullName(), syntax(message.getFile())))
                 .toList();
     }
 
-    static List<String> fieldRows() {
+    List<String> fieldRows() {
         return messages()
                 .flatMap(message -> message.getFields().stream())
                 .map(CompiledSchema::fieldRow)
                 .toList();
     }
 
-    static List<String> reservedRows() {
+    List<String> reservedRows() {
         return messages()
                 .flatMap(message -> Stream.concat(reservedNumbers(message), reservedNames(message)))
                 .toList();
     }
 
-    static List<String> enumRows() {
+    List<String> enumRows() {
         Stream<EnumDescriptor> nested = messages().flatMap(message -> message.getEnumTypes().stream());
-        Stream<EnumDescriptor> top = FILES.stream().flatMap(file -> file.getEnumTypes().stream());
+        Stream<EnumDescriptor> top = files.stream().flatMap(file -> file.getEnumTypes().stream());
         return Stream.concat(top, nested)
                 .flatMap(type -> type.getValues().stream())
                 .map(value -> ContractTable.row(value.getType().getFullName(), value.getNumber(), value.getName()))
                 .toList();
     }
 
-    static List<String> methodRows() {
-        return FILES.stream()
+    List<String> methodRows() {
+        return files.stream()
                 .flatMap(file -> file.getServices().stream())
                 .flatMap(service -> service.getMethods().stream())
                 .map(method -> ContractTable.row(
@@ -85,8 +83,8 @@ final class CompiledSchema {
                 .toList();
     }
 
-    static List<String> optionRows() {
-        return FILES.stream()
+    List<String> optionRows() {
+        return files.stream()
                 .flatMap(file -> file.getExtensions().stream())
                 .map(option -> ContractTable.row(
                         option.getFullName(),
@@ -96,8 +94,8 @@ final class CompiledSchema {
                 .toList();
     }
 
-    private static Stream<Descriptor> messages() {
-        return FILES.stream().flatMap(file -> file.getMessageTypes().stream()).flatMap(CompiledSchema::withNested);
+    private Stream<Descriptor> messages() {
+        return files.stream().flatMap(file -> file.getMessageTypes().stream()).flatMap(CompiledSchema::withNested);
     }
 
     private static Stream<Descriptor> withNested(Descriptor message) {

@@ -34,7 +34,7 @@ final class PublicSignatureRule implements ArchitectureRule {
                 .forEach(type -> found.add(place + " names " + type.getName()));
     }
 
-    private static boolean isApi(JavaClass type) {
+    static boolean isApi(JavaClass type) {
         return isVisible(type)
                 && !isInternal(type)
                 && type.getEnclosingClass().map(PublicSignatureRule::isApi).orElse(true);
@@ -44,12 +44,12 @@ final class PublicSignatureRule implements ArchitectureRule {
         return (type.getPackageName() + ".").contains(".internal.") || isMarked(type);
     }
 
-    private static boolean isVisible(HasModifiers element) {
+    static boolean isVisible(HasModifiers element) {
         return element.getModifiers().contains(JavaModifier.PUBLIC)
                 || element.getModifiers().contains(JavaModifier.PROTECTED);
     }
 
-    private static boolean isMarked(CanBeAnnotated element) {
+    static boolean isMarked(CanBeAnnotated element) {
         return element.isAnnotatedWith("dev.pharos.wire.Internal");
     }
 }
