@@ -640,8 +640,20 @@
         <module>testing/spring-tests</module>
       </modules>
       <properties>
-        <tests>nightly</tests>
+        <tests>nightly &amp; !system</tests>
         <test.forks>3</test.forks>
+      </properties>
+    </profile>
+
+    <!-- mvn -Psystem verify -Dtest=CLASS: runs a system test. .ci/nightly prepares what these tests need. -->
+    <profile>
+      <id>system</id>
+      <modules>
+        <module>testing/system-tests</module>
+      </modules>
+      <properties>
+        <tests>system</tests>
+        <test.forks>1</test.forks>
       </properties>
     </profile>
 

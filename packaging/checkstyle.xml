@@ -81,7 +81,7 @@
     </module>
     <module name="RegexpSinglelineJava">
       <property name="id" value="KnownTag"/>
-      <property name="format" value="@Tag\((?!&quot;(long|nightly|core|campaign|etcd|every-server)&quot;)"/>
+      <property name="format" value="@Tag\((?!&quot;(long|nightly|system|core|campaign|etcd|every-server)&quot;)"/>
       <property name="message" value="Nothing selects this tag. docs/internals/testing.md lists the tags."/>
     </module>
   </module>

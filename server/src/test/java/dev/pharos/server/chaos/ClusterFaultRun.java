@@ -58,7 +58,7 @@ final class ClusterFaultRun implements AutoCloseable {
         this.cluster = new ProxiedCluster(
                 folder,
                 random.split(),
-                plain -> WallClock.under(plain)
+                plain -> plain.withFakeClock()
                         .withFlags("--snapshot-count=" + entries)
                         .withFlags("--snapshot-catchup-entries=" + catchUp, "--watch-progress-notify-interval=200ms")
                         .withFlags(

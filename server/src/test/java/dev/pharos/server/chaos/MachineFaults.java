@@ -1,5 +1,6 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.testkit.process.FakeClock;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -73,16 +74,16 @@ final class MachineFaults {
             @Override
             public void begin() {
                 chosen = cluster.any(random);
-                jump(WallClock.JUMPS.get(random.nextInt(WallClock.JUMPS.size())));
+                jump(FakeClock.JUMPS.get(random.nextInt(FakeClock.JUMPS.size())));
             }
 
             @Override
             public void end() {
-                jump(WallClock.RIGHT);
+                jump(FakeClock.CORRECT);
             }
 
             private void jump(String offset) {
-                WallClock.set(chosen.setting(), offset);
+                chosen.setting().clock().set(offset);
                 story.accept("the clock of " + chosen + " is off by " + offset);
             }
         };

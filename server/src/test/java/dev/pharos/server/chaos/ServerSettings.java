@@ -2,6 +2,7 @@ package dev.pharos.server.chaos;
 
 import dev.pharos.testkit.jvm.NativeFolder;
 import dev.pharos.testkit.jvm.TestJvm;
+import dev.pharos.testkit.process.FakeClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,6 +68,17 @@ public record ServerSettings(
         Map<String, String> more = new HashMap<>(environment);
         more.put(name, value);
         return new ServerSettings(folder, ports, before, jvm, flags, more);
+    }
+
+    /** Returns settings for a process whose wall clock is {@link #clock}. */
+    ServerSettings withFakeClock() {
+        Map<String, String> more = new HashMap<>(environment);
+        more.putAll(clock().install());
+        return new ServerSettings(folder, ports, before, jvm, flags, more);
+    }
+
+    FakeClock clock() {
+        return new FakeClock(folder.resolve("clock"));
     }
 
     /** Returns the same settings with other ports. */

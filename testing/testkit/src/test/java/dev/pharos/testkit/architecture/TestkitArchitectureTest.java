@@ -15,7 +15,7 @@ class TestkitArchitectureTest {
             .allow("selection")
             .allow("etcd", "await", "port", "selection")
             .allow("disk", "selection")
-            .allow("process")
+            .allow("process", "selection")
             .allow("resource")
             .allow("history")
             .allow("linearizability", "history")

@@ -1,0 +1,53 @@
+package dev.pharos.system;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.pharos.client.Client;
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.registration.Registration;
+import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.recipes.queue.WorkQueue;
+import dev.pharos.recipes.queue.WorkerPool;
+import dev.pharos.recipes.session.Session;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+
+/**
+ * An instance of the service {@code orders}, which responds to HTTP requests and processes the queue {@code jobs}. When
+ * its standard input is closed, it drains and exits. The arguments are its ID and its port.
+ */
+public final class OrdersService {
+    private OrdersService() {}
+
+    public static void main(String[] args) throws IOException, InterruptedException {
+        int port = Integer.parseInt(args[1]);
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+        server.setExecutor(Executors.newFixedThreadPool(2));
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(204, -1);
+            }
+        });
+        server.start();
+        try (Client client = Client.fromEnvironment();
+                Session session = Session.openRecovering(client, Duration.ofSeconds(10));
+                DiscoveryClient discovery = DiscoveryClient.of(client)) {
+            WorkerPool workers = WorkQueue.of(session, "jobs")
+                    .startWorkers(
+                            2,
+                            job -> System.out.println("processed " + job.value().toUtf8()));
+            RegistrationRequest request = RegistrationRequest.of("orders")
+                    .withId(args[0])
+                    .withHost("127.0.0.1")
+                    .withPort("http", port);
+            try (workers;
+                    Registration registration = discovery.register(request)) {
+                registration.awaitRegistered(Duration.ofMinutes(1));
+                System.out.println("registered");
+                System.in.readAllBytes();
+            }
+        }
+        System.exit(0);
+    }
+}

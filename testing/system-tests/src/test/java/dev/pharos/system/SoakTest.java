@@ -1,0 +1,306 @@
+package dev.pharos.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.client.Client;
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.http.DiscoveryHttpClient;
+import dev.pharos.recipes.queue.WorkQueue;
+import dev.pharos.recipes.session.Session;
+import dev.pharos.system.Cluster.Member;
+import dev.pharos.system.ResourceMonitor.Measure;
+import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.resource.ResourceStack;
+import dev.pharos.testkit.selection.Prerequisites;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs a small production system for {@code -Dpharos.minutes} minutes: three members, an agent, HAProxy with its
+ * generator, a continuous backup, and applications that are deployed, acquire locks and process a queue. The test fails
+ * if a resource keeps growing, if an acknowledged write is lost, or if a call to the service fails.
+ *
+ * <p>All settings are the defaults, except that the quota is small and the retention periods of the history and of the
+ * backup are shortened. The sizes then reach their steady state in the first quarter of the run. Only the member m3 is
+ * ever restarted, because a restart would hide a leak.
+ */
+@Tag("nightly")
+@Tag("system")
+class SoakTest {
+    private static final Duration DURATION = Duration.ofMinutes(Long.getLong("pharos.minutes", 90));
+    private static final Duration RETENTION = Collections.min(List.of(DURATION.dividedBy(15), Duration.ofHours(1)));
+    private static final Duration STEP = Duration.ofSeconds(30);
+    private static final int STEPS_PER_FAULT = DURATION.toMinutes() < 30 ? 2 : 6;
+    private static final int MAX_SAMPLES = 200;
+    private static final Duration CALL_PAUSE = Duration.ofMillis(100);
+    private static final Duration FREEZE = Duration.ofSeconds(7);
+    private static final String VALUE = "x".repeat(2_000);
+
+    /** A little more than the probes and the applications write. */
+    private static final long BYTES_PER_SECOND = 80_000;
+
+    private static final Path PLOT = Node.CURRENT.resolve("target/soak.svg");
+
+    private final ResourceStack resources = new ResourceStack();
+    private final ResourceMonitor monitor = new ResourceMonitor();
+    private final List<Probe> serviceCalls = new ArrayList<>();
+    private final List<Node> instances = new ArrayList<>();
+    private final List<Node> tools = new ArrayList<>();
+    private final Set<String> unprocessedJobs = ConcurrentHashMap.newKeySet();
+    private final AtomicLong sequence = new AtomicLong();
+    private Cluster cluster;
+    private Contenders contenders;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
+
+    @AfterEach
+    void stop() throws Exception {
+        resources.close();
+    }
+
+    @Test
+    void a_leak_is_a_trend_but_warming_up_a_step_and_spikes_are_not() {
+        assertThat(Measure.HEAP.isRising(series(minute -> 20 + minute * 0.1))).isTrue();
+        assertThat(Measure.HEAP.isRising(series(minute -> 20 + Math.min(minute, 20))))
+                .isFalse();
+        assertThat(Measure.HEAP.isRising(series(minute -> minute < 70 ? 20 : 30)))
+                .isFalse();
+        assertThat(Measure.HEAP.isRising(series(minute -> minute % 10 == 0 ? minute * 10 : 20)))
+                .isFalse();
+    }
+
+    private static List<Double> series(IntToDoubleFunction value) {
+        return IntStream.range(0, 90).mapToDouble(value).boxed().toList();
+    }
+
+    @Test
+    void nothing_grows_and_nothing_is_lost() throws Exception {
+        Prerequisites.program("haproxy");
+        System.out.println("running for " + DURATION + " in " + directory + "; the plot is " + PLOT);
+        startCluster();
+        Client client = connect(cluster.environment().get("ETCDCTL_ENDPOINTS"));
+        startApplications();
+        startTools();
+        callService(DiscoveryHttpClient.wrap(http().build(), resources.push(DiscoveryClient.of(client))));
+        WorkQueue jobs = WorkQueue.of(resources.push(Session.openRecovering(client, Duration.ofSeconds(10))), "jobs");
+        Probe producer = probe(() -> addJob(jobs));
+
+        run();
+
+        producer.close();
+        serviceCalls.forEach(Probe::close);
+        Await.until("the queue is empty", () -> jobs.sizes().unfinished() == 0);
+        instances.forEach(this::forgetProcessedJobs);
+        System.out.printf(
+                "%d jobs, %d calls to the service%n",
+                producer.successes(),
+                serviceCalls.stream().mapToLong(Probe::successes).sum());
+        assertThat(producer.successes()).isPositive();
+        assertThat(unprocessedJobs)
+                .as("jobs that were added but never processed")
+                .isEmpty();
+        contenders.finishAndJudge();
+        System.out.print(cluster.run("pharos backup verify --from backups"));
+        serviceCalls.forEach(
+                calls -> assertThat(calls.failures()).as("failed calls").isEmpty());
+        assertThat(cluster.leader().metric("etcd_debugging_mvcc_compact_revision"))
+                .isPositive();
+        cluster.members().forEach(member -> assertThat(member.node().output()).doesNotContain("NOSPACE"));
+        assertThat(monitor.risingTrends()).as("rising trends in %s", PLOT).isEmpty();
+    }
+
+    private void run() throws Exception {
+        long start = System.nanoTime();
+        long stepsPerSample = 1 + DURATION.dividedBy(STEP) / MAX_SAMPLES;
+        for (int step = 0; step <= DURATION.dividedBy(STEP); step++) {
+            Node.elapse(STEP.multipliedBy(step).minusNanos(System.nanoTime() - start));
+            if (step % stepsPerSample == 0) {
+                monitor.sample(Duration.ofNanos(System.nanoTime() - start));
+                Files.writeString(PLOT, monitor.plot(DURATION));
+            }
+            if (step % STEPS_PER_FAULT == 1) {
+                injectFault(step / STEPS_PER_FAULT);
+                cluster.awaitServing();
+                contenders.awaitProgress();
+            } else {
+                deploy();
+            }
+        }
+    }
+
+    private void startCluster() throws IOException {
+        long quota = BYTES_PER_SECOND * RETENTION.toSeconds() * 2;
+        String flags =
+                "--quota-backend-bytes=%d --auto-compaction-min-retention=%ds".formatted(quota, RETENTION.toSeconds());
+        cluster = resources.push(new Cluster(directory, Cluster.Options.plain(Node.CURRENT, directory, flags)));
+        cluster.awaitServing();
+        for (Member member : cluster.members()) {
+            Client client = connect(member.clientUrl());
+            Probe puts = probe(() -> client.kv().put("data/" + sequence.incrementAndGet() % 100, VALUE));
+            monitor.add(member.node(), Optional.of(member.dataDir()), puts::takeP99Millis);
+        }
+    }
+
+    private void startApplications() throws IOException {
+        resources.push(() -> instances.forEach(Node::close));
+        int port = startInstance();
+        HttpClient http = http().build();
+        Probe calls = probe(() -> call(http, "http://127.0.0.1:" + port));
+        monitor.add(instances.get(0), Optional.empty(), calls::takeP99Millis);
+        startInstance();
+        contenders = resources.push(new Contenders(directory, cluster, CALL_PAUSE.multipliedBy(2)));
+        for (String name : List.of("locker-a", "locker-b")) {
+            contenders.start(name);
+        }
+        contenders.nodes().forEach(node -> monitor.add(node, Optional.empty(), () -> Double.NaN));
+        contenders.awaitProgress();
+    }
+
+    private void startTools() throws IOException {
+        int agentPort = FreePort.next();
+        Client throughAgent = connect("127.0.0.1:" + agentPort);
+        startTool("agent", """
+                pharos agent --data-dir=agent --listen-addr=127.0.0.1:%d --follow=data/
+                --dns-addr=127.0.0.1:%d --http-addr=127.0.0.1:%d --advertise-host=127.0.0.1
+                """.formatted(agentPort, FreePort.nextWithUdp(), FreePort.next()));
+        Probe reads = probe(() -> throughAgent.kv().get("data/1"));
+        monitor.add(tools.get(0), Optional.of(directory.resolve("agent")), reads::takeP99Millis);
+
+        int proxyPort = FreePort.next();
+        startTool(
+                "haproxy-template",
+                "haproxy-template --home proxy --exec --set http=127.0.0.1:%d --set stats=127.0.0.1:%d"
+                        .formatted(proxyPort, FreePort.next()));
+        Probe calls = callService(http().proxy(ProxySelector.of(new InetSocketAddress("127.0.0.1", proxyPort)))
+                .build());
+        monitor.add(tools.get(1), Optional.of(directory.resolve("proxy")), calls::takeP99Millis);
+
+        startTool(
+                "backup",
+                "pharos backup --to backups --retention %ds --snapshot-interval %ds"
+                        .formatted(RETENTION.toSeconds(), RETENTION.toSeconds() / 2));
+        monitor.add(tools.get(2), Optional.of(directory.resolve("backups")), () -> Double.NaN);
+        Await.until("the backup has started", () -> Files.exists(directory.resolve("backups")));
+    }
+
+    private void startTool(String name, String line) throws IOException {
+        tools.add(resources.push(cluster.start(name, line)));
+    }
+
+    private int startInstance() throws IOException {
+        String id = "orders-" + sequence.incrementAndGet();
+        int port = FreePort.next();
+        Node instance = new Node(
+                instances.isEmpty() ? "orders" : id,
+                directory,
+                Node.application(OrdersService.class, id, port),
+                cluster.environment());
+        instances.add(instance);
+        instance.awaitOutput("registered");
+        return port;
+    }
+
+    /** Replaces the second instance. The first one runs throughout, so that its resources can be measured. */
+    private void deploy() throws IOException, InterruptedException {
+        startInstance();
+        Node previous = instances.remove(1);
+        try (previous) {
+            previous.finish();
+        }
+        forgetProcessedJobs(previous);
+    }
+
+    private void injectFault(int number) throws IOException, InterruptedException {
+        Node restartable = cluster.members().get(2).node();
+        System.out.println(Instant.now() + " fault " + number);
+        switch (number % 5) {
+            case 0 -> cluster.leader().node().pause(FREEZE);
+            case 1 -> {
+                restartable.kill();
+                contenders.awaitProgress();
+                restartable.restart();
+            }
+            case 2 -> contenders.nodes().get(0).pause(FREEZE);
+            case 3 -> {
+                restartable.stop();
+                deploy();
+                restartable.restart();
+            }
+            default -> tools.get(number / 5 % tools.size()).pause(FREEZE);
+        }
+    }
+
+    private Void addJob(WorkQueue jobs) {
+        String job = Long.toString(sequence.incrementAndGet());
+        unprocessedJobs.add(job);
+        try {
+            jobs.add(job);
+        } catch (RuntimeException notAcknowledged) {
+            unprocessedJobs.remove(job);
+            throw notAcknowledged;
+        }
+        return null;
+    }
+
+    private void forgetProcessedJobs(Node instance) {
+        instance.output().lines().forEach(line -> unprocessedJobs.remove(line.replace("processed ", "")));
+    }
+
+    /** Calls the service continuously after the first success. No call may fail from then on. */
+    private Probe callService(HttpClient http) {
+        try (Probe first = Probe.start(CALL_PAUSE, () -> call(http, "http://orders"))) {
+            Await.until("the service responds", () -> first.successes() > 0);
+        }
+        Probe calls = probe(() -> call(http, "http://orders"));
+        serviceCalls.add(calls);
+        return calls;
+    }
+
+    /** Sends a POST, which neither HAProxy nor the discovery client repeats once it has been sent. */
+    private static Void call(HttpClient http, String url) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/"))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .timeout(Duration.ofSeconds(30))
+                .build();
+        assertThat(http.send(request, BodyHandlers.discarding()).statusCode()).isEqualTo(204);
+        return null;
+    }
+
+    private static HttpClient.Builder http() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    }
+
+    private Probe probe(Callable<?> call) {
+        return resources.push(Probe.start(CALL_PAUSE, call));
+    }
+
+    private Client connect(String endpoints) {
+        return resources.push(Client.connect(endpoints.split(",", -1)));
+    }
+}
