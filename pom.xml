@@ -505,6 +505,11 @@
           <version>3.6.4</version>
         </plugin>
         <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+        </plugin>
+        <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
           <version>3.6.2</version>
         </plugin>
@@ -851,7 +856,6 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.3</version>
             <executions>
               <execution>
                 <phase>prepare-package</phase>
@@ -871,9 +875,12 @@
       </build>
     </profile>
 
-    <!-- mvn -Pdist,release verify: also signs the artifacts; see docs/internals/releasing.md. -->
+    <!-- mvn -Pdist,release verify: also signs the artifacts. packaging/release uses this profile. -->
     <profile>
       <id>release</id>
+      <properties>
+        <pharos.trial>false</pharos.trial>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -885,6 +892,7 @@
                   <goal>enforce</goal>
                 </goals>
                 <configuration>
+                  <skip>${pharos.trial}</skip>
                   <rules>
                     <requireReleaseVersion />
                     <requireProperty>
