@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,7 +45,7 @@ public final class FrozenApi {
     }
 
     static void check(Path file, Collection<String> signatures, boolean recordsAdditions) throws IOException {
-        SortedSet<String> current = new TreeSet<>(signatures);
+        Set<String> current = new TreeSet<>(signatures);
         List<String> promised = Files.exists(file) ? Files.readAllLines(file) : List.of();
         List<String> broken =
                 promised.stream().filter(line -> !current.contains(line)).toList();
