@@ -106,7 +106,7 @@ class RegistrationTest {
                 "port: http",
                 "port of the definition must be a whole number",
                 "port: 70000",
-                "from 1 to 65535",
+                "between 1 and 65535",
                 "{port: 1, ttl: 5}",
                 "a duration such as",
                 "{port: 1, name: a/b}",

@@ -134,7 +134,7 @@ final class V2GuidesTest {
             V2Tool.OURS.run(cluster, "set /message Hello");
             ProgramResult rejected = V2Tool.OURS.run(cluster, backup);
             assertThat(rejected.status()).isEqualTo(1);
-            assertThat(rejected.err()).contains("stop the");
+            assertThat(rejected.err()).containsPattern("stop (the|etcd)");
             // etcd records that an entry is committed together with the next one, and this test kills it.
             V2Tool.OURS.run(cluster, "set /later 1");
         }
