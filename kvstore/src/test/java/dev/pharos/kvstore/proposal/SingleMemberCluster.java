@@ -41,6 +41,7 @@ import dev.pharos.raft.node.RaftNode;
 import dev.pharos.raft.storage.MemberStorage;
 import dev.pharos.raft.storage.WalOptions;
 import dev.pharos.raft.transport.Transport;
+import dev.pharos.testkit.await.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -119,6 +120,7 @@ final class SingleMemberCluster implements AutoCloseable {
             Thread.onSpinWait();
         }
         node.campaign();
+        Await.until("the member is the leader", () -> node.status().leader() == ID);
     }
 
     MvccStore store() {
