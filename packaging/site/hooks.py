@@ -166,3 +166,8 @@ def table(head, rows):
         LOG.warning("the generated table with the columns %s is empty", head)
     lines = [head, ["---"] * len(head), *sorted(rows)]
     return "\n".join("| " + " | ".join(cell.replace("|", "\\|") for cell in line) + " |" for line in lines)
+
+
+def on_page_content(html, **_):
+    """Keeps the source of the diagrams out of the search results."""
+    return html.replace('<pre class="mermaid">', '<pre class="mermaid" data-search-exclude>')
