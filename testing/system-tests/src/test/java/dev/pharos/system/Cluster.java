@@ -73,8 +73,10 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Starts the members without waiting for them. Their logs are written to the directory. */
-    Cluster(Path directory, Options options) throws IOException {
+    Cluster(Path directory, Options options) throws IOException, InterruptedException {
         this.directory = directory;
+        // The first start of a build creates its class archive, which must not count against a timeout.
+        run("pharos --version");
         String host = options.certificate.isPresent() ? "https://127.0.0.1:" : "http://127.0.0.1:";
         List<String> peers =
                 Stream.generate(() -> host + FreePort.next()).limit(3).toList();

@@ -9,6 +9,7 @@ import dev.pharos.recipes.queue.WorkQueue;
 import dev.pharos.recipes.queue.WorkerPool;
 import dev.pharos.recipes.session.Session;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -22,7 +23,7 @@ public final class OrdersService {
 
     public static void main(String[] args) throws IOException, InterruptedException {
         int port = Integer.parseInt(args[1]);
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         server.setExecutor(Executors.newFixedThreadPool(2));
         server.createContext("/", exchange -> {
             try (exchange) {

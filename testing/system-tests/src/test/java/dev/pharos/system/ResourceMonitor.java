@@ -106,7 +106,9 @@ final class ResourceMonitor {
             subject.files.ifPresent(files -> subject.record(Measure.DISK, time, size(files) / MIB));
         }
         // The forced collections are not part of the latency that users would see.
-        subjects.forEach(subject -> subject.p99.getAsDouble());
+        for (Subject subject : subjects) {
+            double unused = subject.p99.getAsDouble();
+        }
     }
 
     private static long status(Path process, String field) throws IOException {
@@ -116,6 +118,7 @@ final class ResourceMonitor {
                 .sum();
     }
 
+    @SuppressWarnings("BanJNDI") // The address comes from a process that this test has started.
     private static long heapAfterCollection(Node node) throws IOException, AttachNotSupportedException {
         VirtualMachine jvm = VirtualMachine.attach(Long.toString(node.pid()));
         try (JMXConnector connector = JMXConnectorFactory.connect(new JMXServiceURL(jvm.startLocalManagementAgent()))) {

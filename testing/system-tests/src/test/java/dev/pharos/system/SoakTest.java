@@ -14,6 +14,7 @@ import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.URI;
@@ -154,7 +155,7 @@ class SoakTest {
         }
     }
 
-    private void startCluster() throws IOException {
+    private void startCluster() throws IOException, InterruptedException {
         long quota = BYTES_PER_SECOND * RETENTION.toSeconds() * 2;
         String flags =
                 "--quota-backend-bytes=%d --auto-compaction-min-retention=%ds".formatted(quota, RETENTION.toSeconds());
@@ -197,8 +198,9 @@ class SoakTest {
                 "haproxy-template",
                 "haproxy-template --home proxy --exec --set http=127.0.0.1:%d --set stats=127.0.0.1:%d"
                         .formatted(proxyPort, FreePort.next()));
-        Probe calls = callService(http().proxy(ProxySelector.of(new InetSocketAddress("127.0.0.1", proxyPort)))
-                .build());
+        Probe calls = callService(
+                http().proxy(ProxySelector.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), proxyPort)))
+                        .build());
         monitor.add(tools.get(1), Optional.of(directory.resolve("proxy")), calls::takeP99Millis);
 
         startTool(
