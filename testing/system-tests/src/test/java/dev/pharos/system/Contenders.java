@@ -41,6 +41,7 @@ final class Contenders implements AutoCloseable {
     /** Starts a client with the libraries of an earlier source tree, whose API lacks two of the methods. */
     void startFrom(Path tree, String name) throws IOException {
         String source = Files.readString(SOURCE)
+                .replace("package dev.pharos.system;", "")
                 .replace(".commitAndRelease(", ".commit(")
                 .replace(".increment()", ".incrementAndGet()");
         Path file = Files.writeString(directory.resolve(name + ".java"), source);
