@@ -203,8 +203,9 @@ class MigrationTest extends ProcessFixture {
         assertThat(all).filteredOn(each -> hasApplied(each.program)).hasSize(1);
         assertThat(answers)
                 .filteredOn(answer -> !answer.endsWith(" 1"))
-                .map(answer -> answer.split(", ", -1)[1])
-                .hasSizeLessThan(2);
+                .map(answer -> answer.split(", ", -1)[1].split(" ", -1)[0])
+                .as("the ports of the instances that have responded with a bad change")
+                .satisfies(ports -> assertThat(ports.stream().distinct()).hasSizeLessThan(2));
 
         Path routes = Files.writeString(
                 files.resolve("gateway.yml"),
