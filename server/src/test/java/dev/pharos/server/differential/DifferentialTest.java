@@ -20,6 +20,7 @@ import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,22 +49,48 @@ final class DifferentialTest {
     private static final int STEPS = 500;
     private static final int SEEDS = Campaigns.length(2, 10);
 
-    private final LearnedState state = new LearnedState();
     private final List<Step> done = new ArrayList<>();
+    private LearnedState state;
 
     @Test
     void the_answers_are_those_of_a_real_etcd(@TempDir(factory = MemoryFolder.class) Path folder)
             throws IOException, InterruptedException {
         EtcdProcess.requireInstalled();
-        try (EtcdProcess etcd = EtcdProcess.start(folder);
-                LocalCluster cluster = LocalCluster.start(folder.resolve("pharos"));
+        long seed = Campaigns.seed(1);
+        long end = seed + SEEDS;
+        int crashes = 0;
+        while (seed < end) {
+            seed = runWhileEtcdLives(Files.createDirectory(folder.resolve("from-" + seed)), seed, end);
+            if (seed < end) {
+                assertThat(++crashes).as("crashes of etcd").isLessThanOrEqualTo(SEEDS / 2);
+                seed++;
+            }
+        }
+    }
+
+    /**
+     * Returns the seed during which etcd panicked, or the end. etcd 3.4 misses some invalid operations in nested
+     * transactions, and then panics while it applies them.
+     */
+    private long runWhileEtcdLives(Path directory, long first, long end) throws IOException, InterruptedException {
+        state = new LearnedState();
+        try (EtcdProcess etcd = EtcdProcess.start(directory);
+                LocalCluster cluster = LocalCluster.start(directory.resolve("pharos"));
                 Server real = new Server(etcd.endpoint(), Generator.WATCH_STREAMS);
                 Server ours = new Server(cluster.endpoint(), Generator.WATCH_STREAMS)) {
             Both both = new Both(ours, real, EtcdProcess.version());
-            long first = Campaigns.seed(1);
-            for (long seed = first; seed < first + SEEDS; seed++) {
-                run(seed, both);
+            for (long seed = first; seed < end; seed++) {
+                try {
+                    run(seed, both);
+                } catch (AssertionError difference) {
+                    if (!etcd.logText().contains("\npanic: ")) {
+                        throw difference;
+                    }
+                    System.out.println("etcd panicked with seed " + seed + recently());
+                    return seed;
+                }
             }
+            return end;
         }
     }
 
