@@ -34,11 +34,15 @@ final class PeerIdentifier {
                         .findFirst());
     }
 
+    /** The tables have thousands of rows on a busy machine, and a member waits only briefly for a new connection. */
     private static Optional<String> inode(int local, int remote) {
+        String from = String.format(Locale.ROOT, ":%04X", local);
+        String to = String.format(Locale.ROOT, ":%04X", remote);
         return TABLES.stream()
                 .flatMap(PeerIdentifier::rows)
+                .filter(row -> row.contains(from))
                 .map(row -> row.trim().split("\\s+"))
-                .filter(row -> row.length > INODE && endsWith(row[LOCAL], local) && endsWith(row[REMOTE], remote))
+                .filter(row -> row.length > INODE && row[LOCAL].endsWith(from) && row[REMOTE].endsWith(to))
                 .map(row -> row[INODE])
                 .findFirst();
     }
@@ -49,10 +53,6 @@ final class PeerIdentifier {
         } catch (IOException noSuchProtocol) {
             return Stream.empty();
         }
-    }
-
-    private static boolean endsWith(String address, int port) {
-        return address.endsWith(String.format(Locale.ROOT, ":%04X", port));
     }
 
     private static boolean holds(long pid, String socket) {
