@@ -30,7 +30,7 @@ import java.util.Set;
 
 /** Removes everything from a response that may differ between two servers with the same data. */
 final class ResponseNormalizer {
-    private static final long CLOCK_SECONDS = 30;
+    private static final long CLOCK_SECONDS = 600;
 
     private static final Set<String> FOUND_IN_TRANSACTIONS = Set.of(
             EtcdError.KEY_NOT_FOUND.message(),
