@@ -3,6 +3,7 @@ package dev.pharos.server.chaos;
 import com.google.protobuf.ByteString;
 import dev.pharos.server.chaos.CompactionClient.Choice;
 import dev.pharos.server.chaos.ConcurrentClients.Scene;
+import dev.pharos.testkit.await.Pause;
 import dev.pharos.testkit.linearizability.LinearizabilityResult;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;

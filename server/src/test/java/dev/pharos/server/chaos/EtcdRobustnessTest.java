@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.chaos.FaultSchedule.Kind;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.await.Pause;
 import dev.pharos.testkit.disk.CrashableDisk;
 import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.testkit.selection.Prerequisites;

@@ -1,5 +1,6 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.testkit.await.Pause;
 import dev.pharos.testkit.process.FakeClock;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,6 +1,7 @@
 package dev.pharos.server.chaos;
 
 import dev.pharos.server.chaos.network.LinkCondition;
+import dev.pharos.testkit.await.Pause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

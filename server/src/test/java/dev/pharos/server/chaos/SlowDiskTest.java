@@ -2,6 +2,7 @@ package dev.pharos.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.testkit.await.Pause;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.pharos.server.api.v2.V2Client;
 import dev.pharos.server.api.v2.V2Client.Reply;
+import dev.pharos.testkit.await.Pause;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,6 +3,7 @@ package dev.pharos.system;
 import static java.util.stream.Collectors.joining;
 
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.await.Pause;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.tls.TestCertificate;
 import java.io.IOException;
@@ -127,7 +128,7 @@ final class Cluster implements AutoCloseable {
         for (Member member : members) {
             Await.until(member.node.name() + " serves", () -> {
                 member.node.requireRunning();
-                Node.elapse(POLL_INTERVAL);
+                Pause.millis(POLL_INTERVAL.toMillis());
                 return member.get("/readyz").startsWith("ok");
             });
         }

@@ -1,6 +1,7 @@
 package dev.pharos.system;
 
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.await.Pause;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
@@ -78,7 +79,7 @@ final class Contenders implements AutoCloseable {
             long start = sizes.get(i);
             Await.until(node.name() + " makes progress", () -> {
                 node.requireRunning();
-                Node.elapse(Duration.ofMillis(100));
+                Pause.millis(100);
                 String added = readFrom(history(node.name()), start);
                 return added.split(" write ", -1).length > SUCCESSES && added.split(" add ", -1).length > SUCCESSES;
             });

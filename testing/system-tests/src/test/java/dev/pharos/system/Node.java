@@ -3,6 +3,7 @@ package dev.pharos.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.await.Pause;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.process.Signals;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** A process that a test starts, pauses, kills and starts again. Its output is appended to a log file. */
@@ -56,14 +56,6 @@ final class Node implements AutoCloseable {
                         TestJvm.command(main.getName(), "-Xmx96m").stream(),
                         Stream.of(arguments).map(String::valueOf))
                 .toList();
-    }
-
-    /** Lets time pass, for a fault or a load that must last a while. */
-    static void elapse(Duration duration) {
-        long end = System.nanoTime() + duration.toNanos();
-        while (end - System.nanoTime() > 0) {
-            LockSupport.parkNanos(end - System.nanoTime());
-        }
     }
 
     String name() {
@@ -107,7 +99,7 @@ final class Node implements AutoCloseable {
 
     void pause(Duration duration) {
         Signals.send("STOP", process);
-        elapse(duration);
+        Pause.millis(duration.toMillis());
         Signals.send("CONT", process);
     }
 

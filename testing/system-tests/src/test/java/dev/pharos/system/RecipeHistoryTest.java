@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
 import dev.pharos.system.Cluster.Member;
+import dev.pharos.testkit.await.Pause;
 import dev.pharos.testkit.disk.CrashableDisk;
 import dev.pharos.testkit.process.FakeClock;
 import dev.pharos.testkit.resource.ResourceStack;
@@ -135,7 +136,7 @@ class RecipeHistoryTest {
             case CLIENT_IS_PAUSED -> any(contenders.nodes()).pause(LONGER_THAN_A_LEASE);
             case CLOCKS_JUMP -> {
                 members.forEach(member -> clockOf(member.name()).set(any(FakeClock.JUMPS)));
-                Node.elapse(LONGER_THAN_A_LEASE);
+                Pause.millis(LONGER_THAN_A_LEASE.toMillis());
                 contenders.awaitProgress();
                 members.forEach(member -> clockOf(member.name()).set(FakeClock.CORRECT));
             }

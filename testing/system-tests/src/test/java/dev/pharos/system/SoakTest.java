@@ -10,6 +10,7 @@ import dev.pharos.recipes.session.Session;
 import dev.pharos.system.Cluster.Member;
 import dev.pharos.system.ResourceMonitor.Measure;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.await.Pause;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.testkit.selection.Prerequisites;
@@ -140,7 +141,9 @@ class SoakTest {
         long start = System.nanoTime();
         long stepsPerSample = 1 + DURATION.dividedBy(STEP) / MAX_SAMPLES;
         for (int step = 0; step <= DURATION.dividedBy(STEP); step++) {
-            Node.elapse(STEP.multipliedBy(step).minusNanos(System.nanoTime() - start));
+            Pause.millis(STEP.multipliedBy(step)
+                    .minusNanos(System.nanoTime() - start)
+                    .toMillis());
             if (step % stepsPerSample == 0) {
                 monitor.sample(Duration.ofNanos(System.nanoTime() - start));
                 Files.writeString(PLOT, monitor.plot(DURATION));

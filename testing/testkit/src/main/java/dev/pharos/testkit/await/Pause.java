@@ -1,13 +1,13 @@
-package dev.pharos.server.chaos;
+package dev.pharos.testkit.await;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Sleeps for the duration of a fault. No condition is expected afterwards, so the time can't be too short. */
-final class Pause {
+public final class Pause {
     private Pause() {}
 
-    static void millis(long millis) {
+    public static void millis(long millis) {
         try {
             boolean impossible = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
             if (impossible) {
