@@ -42,7 +42,7 @@ public record InputFilter(Set<String> rawServices, List<String> rawKeyPrefixes) 
     private static final Pattern LINE_BREAKING = Pattern.compile("\\p{Cc}|\\\\(?!\")");
 
     /** Returns the part of the snapshot that templates may see. */
-    RegistrySnapshot apply(RegistrySnapshot snapshot, Rejections rejections) {
+    RegistrySnapshot apply(RegistrySnapshot snapshot, ServiceRejections rejections) {
         SortedMap<String, ServiceSnapshot> services = new TreeMap<>();
         snapshot.services().forEach((name, service) -> {
             if (SettingTypes.isWord(name) && SafeNames.of(name).length() <= MAX_SERVICE_CHARS) {
@@ -69,7 +69,8 @@ public record InputFilter(Set<String> rawServices, List<String> rawKeyPrefixes) 
                     ? flaw(instance)
                     : Optional.of("a service is limited to " + MAX_INSTANCES + " instances");
             if (flaw.isPresent()) {
-                onIgnored.accept("the instance " + Rejections.show(instance.id()) + " is omitted: " + flaw.get());
+                onIgnored.accept(
+                        "the instance " + ServiceRejections.show(instance.id()) + " is omitted: " + flaw.get());
                 checked = checked.without(instance.id());
             } else {
                 count++;

@@ -44,7 +44,7 @@ public record RenderResult(
     }
 
     /** Returns a copy with further rejections, and with the result of the search for port conflicts. */
-    RenderResult with(Rejections more, Optional<String> ambiguous) {
+    RenderResult with(ServiceRejections more, Optional<String> ambiguous) {
         return new RenderResult(files, wanted, more.addAll(rejected).toMap(), ambiguous);
     }
 }

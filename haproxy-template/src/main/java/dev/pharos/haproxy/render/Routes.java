@@ -29,7 +29,7 @@ final class Routes {
     private final NavigableMap<String, String> holders = new TreeMap<>();
 
     private final Map<String, String> routes = new HashMap<>();
-    private final Rejections rejected = new Rejections();
+    private final ServiceRejections rejected = new ServiceRejections();
 
     private Routes(RegistrySnapshot snapshot) {
         this.snapshot = snapshot;

@@ -97,7 +97,7 @@ public final class TemplateRenderer {
             files.forget();
             engine = build();
         }
-        Rejections rejections = new Rejections();
+        ServiceRejections rejections = new ServiceRejections();
         RegistrySnapshot snapshot = filter.apply(unchecked, rejections);
         RenderResult renderResult = renderAll(snapshot);
         RegistrySnapshot left = snapshot;

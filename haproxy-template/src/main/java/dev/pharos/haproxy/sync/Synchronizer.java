@@ -10,8 +10,8 @@ import dev.pharos.haproxy.files.StateDirectory;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.registry.RegistrySource;
-import dev.pharos.haproxy.render.Rejections;
 import dev.pharos.haproxy.render.RenderResult;
+import dev.pharos.haproxy.render.ServiceRejections;
 import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.render.TemplateRenderer.TemplateException;
 import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult;
@@ -193,7 +193,8 @@ public final class Synchronizer {
     }
 
     private void accept(RegistrySnapshot active, RenderResult rendered) {
-        Rejections rejections = new Rejections().addAll(quarantine.held()).addAll(rendered.rejected());
+        ServiceRejections rejections =
+                new ServiceRejections().addAll(quarantine.held()).addAll(rendered.rejected());
         malformedKeys.stream().sorted(Comparator.comparing(ParsedKey::id)).forEach(rejections::add);
         active.services().forEach((name, service) -> {
             if (service.isTruncated()) {

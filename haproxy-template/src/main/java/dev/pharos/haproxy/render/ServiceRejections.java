@@ -9,13 +9,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Collects what each service is denied, and why. Reasons are limited to one short line. Not thread-safe. */
-public final class Rejections {
+public final class ServiceRejections {
     private static final int MAX_CHARS = 1000;
     private static final int MAX_NAME_CHARS = 100;
 
     private final Map<String, String> reasons = new HashMap<>();
 
-    public Rejections add(String service, String reason) {
+    public ServiceRejections add(String service, String reason) {
         reasons.merge(
                 show(service),
                 shorten(reason, MAX_CHARS).replaceAll("\\p{Cc}+", " "),
@@ -24,13 +24,13 @@ public final class Rejections {
     }
 
     /** Adds a key whose value can't be decoded. */
-    public Rejections add(ParsedKey malformed) {
+    public ServiceRejections add(ParsedKey malformed) {
         String what = malformed.keyType().name().toLowerCase(Locale.ROOT) + " " + show(malformed.id());
         return add(
                 malformed.service(), "the value of its " + what.strip() + " is ignored: it is malformed or too large");
     }
 
-    public Rejections addAll(Map<String, String> byService) {
+    public ServiceRejections addAll(Map<String, String> byService) {
         byService.forEach(this::add);
         return this;
     }
