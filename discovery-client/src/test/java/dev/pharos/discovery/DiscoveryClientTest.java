@@ -1,5 +1,7 @@
 package dev.pharos.discovery;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -89,6 +91,22 @@ final class DiscoveryClientTest {
                         .flatMap(snapshot -> snapshot.instances().stream())
                         .map(ServiceInstance::status))
                 .containsExactly(InstanceStatus.UP, InstanceStatus.DRAINING);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UP", "DRAINING", "MAINTENANCE"})
+    @Timeout(20)
+    void consumers_acknowledge_a_shutdown_whatever_status_an_operator_has_set(InstanceStatus override) {
+        ServiceView view = discovery.service(service);
+        Registration registration = discovery.register(
+                request.withId("a").withStatus(InstanceStatus.WARMING).withDrainTimeout(Duration.ofHours(1)));
+        discovery.admin().override(service, "a", InstanceOverride.status(override, ""));
+        SnapshotWaiter.awaitSnapshot(
+                view, snapshot -> snapshot.find("a").filter(one -> one.status() == override).isPresent());
+
+        registration.close();
+
+        assertThat(view.pick()).isEmpty();
     }
 
     @Test

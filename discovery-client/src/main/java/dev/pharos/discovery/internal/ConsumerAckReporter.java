@@ -123,9 +123,9 @@ public final class ConsumerAckReporter implements AutoCloseable {
         });
     }
 
-    /** Acknowledges a change if an instance has started to drain, or self-preservation has started or ended. */
+    /** Acknowledges a change if it concerns a draining instance, or if self-preservation has started or ended. */
     public void onChange(String prefix, ServiceSnapshot before, ServiceSnapshot after) {
-        if (!before.draining().containsAll(after.draining())
+        if (after.draining().stream().anyMatch(id -> wasWritten(id, before, after))
                 || before.preserved().isEmpty() != after.preserved().isEmpty()) {
             execute(() -> {
                 if (acks.replace(prefix, ackOf(after)) != null && delayed.add(prefix)) {
@@ -136,6 +136,12 @@ public final class ConsumerAckReporter implements AutoCloseable {
                 }
             });
         }
+    }
+
+    /** Each write yields a new object, which is equal to the previous one if an override hides the difference. */
+    @SuppressWarnings("ReferenceEquality") // The writer waits for an acknowledgement in that case too.
+    private static boolean wasWritten(String id, ServiceSnapshot before, ServiceSnapshot after) {
+        return before.find(id).orElse(null) != after.find(id).orElse(null);
     }
 
     private static ConsumerAck ackOf(ServiceSnapshot snapshot) {

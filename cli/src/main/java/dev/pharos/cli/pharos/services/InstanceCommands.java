@@ -28,7 +28,6 @@ import java.util.Optional;
 final class InstanceCommands {
     private static final long POLL_MILLIS = 100;
     private static final Optional<InstanceStatus> DRAINING = Optional.of(InstanceStatus.DRAINING);
-    private static final int MAX_EARLIER_OVERRIDES = 100;
     private static final Flag FOR =
             Flag.duration("for", "0s", "remove the override after this time; 0s keeps it until a reset");
     private static final Flag REASON = Flag.string("reason", "", "reason for the override, shown by list and show");
@@ -86,18 +85,14 @@ final class InstanceCommands {
                             .service(service)
                             .map(known -> known.recordsById().get(id))
                     : Optional.of(context.instance(service, id));
-            Optional<InstanceRecord> drained = before.filter(record ->
-                    record.override().flatMap(InstanceOverride::status).equals(DRAINING));
-            boolean isRepeat = time.isEmpty()
-                    && drained.filter(record -> hasPermanently(record, override))
-                            .isPresent();
-            long revision = isRepeat ? 0 : write(context, service, id, override, time);
+            long revision = before.filter(
+                            record -> status.equals(DRAINING) && time.isEmpty() && hasPermanently(record, override))
+                    .map(InstanceRecord::overrideRevision)
+                    .orElseGet(() -> write(context, service, id, override, time));
             print(context, service, id);
             Duration wait = status.equals(DRAINING) ? command.arguments().duration(WAIT.name()) : Duration.ZERO;
-            if (!wait.isZero() && before.filter(InstanceCommands::drainsItself).isEmpty()) {
-                long start =
-                        drained.map(record -> startOfDrain(context, record)).orElse(revision);
-                awaitConsumers(context, service, start, wait);
+            if (!wait.isZero()) {
+                awaitConsumers(context, service, revision, wait);
             }
         }
     }
@@ -107,34 +102,6 @@ final class InstanceCommands {
                 && record.override()
                         .filter(stored -> wanted.withDefaultsFrom(stored).equals(stored))
                         .isPresent();
-    }
-
-    /** Consumers acknowledge only the change that starts a drain, so a repeated command must wait for that one. */
-    private static long startOfDrain(ServicesContext context, InstanceRecord record) {
-        Get override = Get.key(context.keys().key(record.service(), KeyType.OVERRIDE, record.id()));
-        long start = record.overrideRevision();
-        try {
-            for (int step = 0; step < MAX_EARLIER_OVERRIDES; step++) {
-                Optional<KeyValue> earlier = context.client()
-                        .kv()
-                        .get(override.atRevision(start - 1))
-                        .first()
-                        .filter(pair -> DiscoveryJsonCodec.decodeOverride(pair.value())
-                                .status()
-                                .equals(DRAINING));
-                if (earlier.isEmpty()) {
-                    break;
-                }
-                start = earlier.get().modRevision();
-            }
-        } catch (CallFailedException | MalformedValueException unknown) {
-            // A later revision can only make the wait longer.
-        }
-        return start;
-    }
-
-    private static boolean drainsItself(InstanceRecord record) {
-        return record.reported().map(ServiceInstance::status).equals(DRAINING);
     }
 
     private static long write(

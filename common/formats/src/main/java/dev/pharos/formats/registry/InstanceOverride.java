@@ -34,8 +34,14 @@ public record InstanceOverride(Optional<InstanceStatus> status, Optional<Integer
                 status.or(before::status), weight.or(before::weight), reason.isEmpty() ? before.reason() : reason);
     }
 
+    /**
+     * Returns the instance with the values of this override. An instance that reports {@code DRAINING} keeps that status,
+     * because it is about to stop.
+     */
     public ServiceInstance applyTo(ServiceInstance instance) {
-        ServiceInstance changed = status.map(instance::withStatus).orElse(instance);
+        ServiceInstance changed = instance.status() == InstanceStatus.DRAINING
+                ? instance
+                : status.map(instance::withStatus).orElse(instance);
         return weight.map(changed::withWeight).orElse(changed);
     }
 }
