@@ -19,6 +19,8 @@ import java.util.concurrent.Executors;
  * its standard input is closed, it drains and exits. The arguments are its ID and its port.
  */
 public final class OrdersService {
+    private static final int FINISH_CALLS_SECONDS = 2;
+
     private OrdersService() {}
 
     public static void main(String[] args) throws IOException, InterruptedException {
@@ -49,6 +51,7 @@ public final class OrdersService {
                 System.in.readAllBytes();
             }
         }
+        server.stop(FINISH_CALLS_SECONDS);
         System.exit(0);
     }
 }
