@@ -1,5 +1,7 @@
 package dev.pharos.discovery;
 
+import dev.pharos.discovery.registration.RegistrationOptions;
+import java.util.concurrent.TimeoutException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
@@ -131,6 +133,19 @@ final class FleetTest {
         assertThat(parsedAcks()).contains(new ConsumerAck(0, 2, 0));
         assertThat(closed).isNotDone();
         proxy.heal();
+        closed.join();
+    }
+
+    @Test
+    void a_drain_with_the_default_options_waits_for_a_consumer_that_needs_seconds() {
+        client.kv().put(ackPrefix + "slow", "0");
+        Registration registration = discovery.register(request.withOptions(RegistrationOptions.defaults()));
+        registration.registered().join();
+
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(registration::close);
+
+        assertThat(closed).failsWithin(Duration.ofSeconds(3)).withThrowableOfType(TimeoutException.class);
+        client.kv().delete(ackPrefix + "slow");
         closed.join();
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.discovery.registration;
 
+import java.util.HashMap;
+import java.util.concurrent.TimeUnit;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
@@ -101,7 +103,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     private final PersistentKey key;
     private final String ackPrefix;
     private final String settingsKey;
-    private final Duration drainTimeout;
+    private final RegistrationOptions options;
     private final Executor callbacks;
     private final RegistrationMetrics metrics;
     private final Optional<HealthMonitor> monitor;
@@ -141,7 +143,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         this.label = instance.service() + "/" + instance.id();
         this.access = new RegistryAccess(client);
         this.published = new PublishedInstance(instance, isChecked, request.isPortWanted() ? address.problem() : "");
-        this.drainTimeout = request.options().drainTimeout();
+        this.options = request.options();
         this.ackPrefix = keys.consumerAckPrefix(instance.service());
         this.settingsKey = keys.settingsKey(instance.service());
         this.callbacks = client.dispatcher().serialExecutor();
@@ -424,7 +426,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     /** Determines what {@link #close(DrainMode)} does if no consumer of the service sends acknowledgements. */
     public enum DrainMode {
         /**
-         * Waits for the full drain timeout, unless the cluster reports that no client watches the service. An etcd
+         * Waits for the drain delay, unless the cluster reports that no client watches the service. An etcd
          * cluster cannot report this.
          */
         WAIT_FOR_UNKNOWN_CONSUMERS,
@@ -473,12 +475,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         String cause =
                 written.isDone() ? "its session has ended" : diagnose().join().getMessage();
         if (written.isDone() && !written.isCompletedExceptionally()) {
-            CompletableFuture<Void> acknowledged = new ConsumerAckWaiter(written.join(), mode).start();
-            // Callers in other sites cannot acknowledge, so wait for the full drain timeout.
-            CompletableFuture<Void> isSafe =
-                    isExported().thenCompose(isExported -> isExported ? new CompletableFuture<>() : acknowledged);
-            Futures.awaitCompletion(isSafe, drainTimeout);
-            acknowledged.cancel(false);
+            new ConsumerAckWaiter(written.join(), mode).await();
         } else {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -604,19 +601,40 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     private final class ConsumerAckWaiter implements WatchListener {
         private final long revision;
         private final DrainMode mode;
-        private final Map<Bytes, Long> acknowledged = new ConcurrentHashMap<>();
+        private final Map<Bytes, Long> acknowledged = new HashMap<>();
+        private final CompletableFuture<Void> delay = new CompletableFuture<Void>().completeOnTimeout(null, options.drainDelay().toNanos(), TimeUnit.NANOSECONDS);
         private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private volatile boolean isAcknowledged;
 
         ConsumerAckWaiter(long revision, DrainMode mode) {
             this.revision = revision;
             this.mode = mode;
         }
 
-        /** Completes when all consumers have acknowledged the revision. Cancel the future to stop watching. */
-        CompletableFuture<Void> start() {
+        /** Returns when the instance receives no new calls, or logs a warning after the drain timeout. */
+        void await() {
+            // Callers in other sites cannot acknowledge.
+            CompletableFuture<Void> isSafe =
+                    isExported().thenCompose(isExported -> isExported ? CompletableFuture.allOf(delay, done) : done);
             Watcher watcher = client.watchAsync(WatchOptions.prefix(ackPrefix).withInitialState(), this);
-            whenDone(done, (all, failure) -> watcher.close());
-            return done;
+            // Without the permission to read the acknowledgements, the instance can only allow some time.
+            whenDone(watcher.ready(), (start, failure) -> {
+                if (failure != null) {
+                    detach(delay.thenRun(() -> done.complete(null)));
+                }
+            });
+            try (watcher) {
+                Futures.awaitCompletion(isSafe, options.drainTimeout());
+            }
+            delay.cancel(false);
+            if (!done.isDone() && !isAcknowledged && !options.drainTimeout().isZero()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "{0} is stopping and may still receive calls, because not all consumers acknowledged its drain"
+                                + " within {1} ms; look for an overloaded consumer, or increase the drain timeout",
+                        label,
+                        Long.toString(options.drainTimeout().toMillis()));
+            }
         }
 
         @Override
@@ -633,14 +651,17 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                     acknowledged.remove(event.key());
                 }
             }
+            isAcknowledged = acknowledged.values().stream().allMatch(acked -> acked >= revision);
             if (acknowledged.isEmpty() && mode == DrainMode.WAIT_FOR_UNKNOWN_CONSUMERS) {
                 // There may be consumers that only read.
-                detach(access.isWatched(keyName, drainTimeout).thenAccept(isWatched -> {
-                    if (!isWatched && acknowledged.isEmpty()) {
-                        done.complete(null);
-                    }
-                }));
-            } else if (acknowledged.values().stream().allMatch(acked -> acked >= revision)) {
+                detach(access.isWatched(keyName, options.drainDelay())
+                        .thenCompose(isWatched -> isWatched ? delay : CompletableFuture.completedFuture(null))
+                        .thenRun(() -> {
+                            if (isAcknowledged) {
+                                done.complete(null);
+                            }
+                        }));
+            } else if (isAcknowledged) {
                 done.complete(null);
             }
         }

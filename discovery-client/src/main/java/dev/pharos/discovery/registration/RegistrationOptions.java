@@ -8,8 +8,10 @@ import java.util.List;
  * Options of a {@link Registration}.
  *
  * @param ttl how long the instance stays registered after a crash, in whole seconds
- * @param drainTimeout the maximum time that closing the registration waits for all consumers to notice. The full time
- *     elapses if the service may have consumers, but none of them sends acknowledgements
+ * @param drainTimeout the maximum time that closing the registration waits for all consumers to notice; 10 seconds by
+ *     default
+ * @param drainDelay the part of the drain timeout that elapses if the consumers cannot acknowledge a drain, because they
+ *     only read or are in another site; 2 seconds by default
  * @param idConflictPolicy what to do if another process has registered the same id
  * @param missingPortPolicy what to do if the request has no port
  * @param checks the health checks that decide whether the instance receives calls. An instance without checks counts as
@@ -18,10 +20,12 @@ import java.util.List;
 public record RegistrationOptions(
         Duration ttl,
         Duration drainTimeout,
+        Duration drainDelay,
         IdConflictPolicy idConflictPolicy,
         MissingPortPolicy missingPortPolicy,
         List<HealthCheck> checks) {
     private static final RegistrationOptions DEFAULT = new RegistrationOptions(
+            Duration.ofSeconds(10),
             Duration.ofSeconds(10),
             Duration.ofSeconds(2),
             IdConflictPolicy.WAIT,
@@ -52,6 +56,10 @@ public record RegistrationOptions(
     public RegistrationOptions {
         if (drainTimeout.isNegative()) {
             throw new IllegalArgumentException("the drain timeout must not be negative: " + drainTimeout);
+        }
+        if (drainDelay.isNegative() || drainDelay.compareTo(drainTimeout) > 0) {
+            throw new IllegalArgumentException(
+                    "the drain delay must be between zero and the drain timeout of " + drainTimeout + ": " + drainDelay);
         }
         checks = List.copyOf(checks);
     }

@@ -104,23 +104,26 @@ public record RegistrationRequest(
     public RegistrationRequest withTtl(Duration duration) {
         return withOptions(new RegistrationOptions(
                 duration,
-                options.drainTimeout(),
+                options.drainTimeout(), options.drainDelay(),
                 options.idConflictPolicy(),
                 options.missingPortPolicy(),
                 options.checks()));
     }
 
-    /** Sets the maximum time that closing the registration waits for all consumers to notice. */
+    /**
+     * Sets the maximum time that closing the registration waits for all consumers to notice. If the consumers cannot
+     * acknowledge a drain, the whole time elapses. Use {@link #withOptions} to set the two times separately.
+     */
     public RegistrationRequest withDrainTimeout(Duration duration) {
         return withOptions(new RegistrationOptions(
-                options.ttl(), duration, options.idConflictPolicy(), options.missingPortPolicy(), options.checks()));
+                options.ttl(), duration, duration, options.idConflictPolicy(), options.missingPortPolicy(), options.checks()));
     }
 
     /** Takes over the id if another process has registered it. */
     public RegistrationRequest withTakeOver() {
         return withOptions(new RegistrationOptions(
                 options.ttl(),
-                options.drainTimeout(),
+                options.drainTimeout(), options.drainDelay(),
                 IdConflictPolicy.TAKE_OVER,
                 options.missingPortPolicy(),
                 options.checks()));
@@ -130,7 +133,7 @@ public record RegistrationRequest(
     public RegistrationRequest withoutPort() {
         RegistrationOptions portless = new RegistrationOptions(
                 options.ttl(),
-                options.drainTimeout(),
+                options.drainTimeout(), options.drainDelay(),
                 options.idConflictPolicy(),
                 MissingPortPolicy.NO_PORT,
                 options.checks());
@@ -141,7 +144,7 @@ public record RegistrationRequest(
     public RegistrationRequest withChecks(HealthCheck... checks) {
         return withOptions(new RegistrationOptions(
                 options.ttl(),
-                options.drainTimeout(),
+                options.drainTimeout(), options.drainDelay(),
                 options.idConflictPolicy(),
                 options.missingPortPolicy(),
                 List.of(checks)));

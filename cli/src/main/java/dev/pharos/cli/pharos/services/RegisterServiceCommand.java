@@ -24,7 +24,7 @@ public final class RegisterServiceCommand implements Command {
                 "SERVICE [-- COMMAND ...]",
                 "Registers a service while a command runs, or until it is interrupted",
                 Flag.bool("at-once", "register without waiting for the command to listen on the first port"),
-                Flag.duration("grace", "2s", "maximum time to wait at shutdown for consumers to stop calling"),
+                Flag.duration("grace", "10s", "maximum time to wait at shutdown for consumers to stop calling"),
                 Flag.string("host", "", "address that consumers connect to; detected by default"),
                 Flag.string("id", "", "ID of the instance; host and first port by default"),
                 Flag.strings("metadata", "", "metadata entry as NAME=VALUE; can be repeated"),
@@ -66,8 +66,10 @@ public final class RegisterServiceCommand implements Command {
             RegistrationRequest registrationRequest = RegistrationRequest.of(service)
                     .withAttributes(attributes(runningCommand))
                     .withWeight(Math.toIntExact(arguments.integer("weight")))
-                    .withTtl(arguments.duration("ttl"))
-                    .withDrainTimeout(arguments.duration("grace"));
+                    .withTtl(arguments.duration("ttl"));
+            if (arguments.isSet("grace")) {
+                registrationRequest = registrationRequest.withDrainTimeout(arguments.duration("grace"));
+            }
             for (Map.Entry<String, String> port : ServiceCommands.parsePairs(strings(arguments, "port"), "a port")
                     .entrySet()) {
                 registrationRequest = registrationRequest.withPort(port.getKey(), Integer.parseInt(port.getValue()));
