@@ -7,7 +7,7 @@
 
   <groupId>dev.pharos</groupId>
   <artifactId>pharos-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0-RC1</version>
   <packaging>pom</packaging>
 
   <name>Pharos</name>
@@ -62,7 +62,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-30T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The project has no public home yet. A release rejects these placeholders; see docs/internals/releasing.md. -->
     <pharos.url>https://example.org/pharos</pharos.url>

@@ -40,7 +40,7 @@
       <dependency>
         <groupId>dev.pharos</groupId>
         <artifactId>pharos-bom</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>1.0.0-RC1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
