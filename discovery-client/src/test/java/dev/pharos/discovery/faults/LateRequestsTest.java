@@ -1,5 +1,6 @@
 package dev.pharos.discovery.faults;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
@@ -121,13 +122,32 @@ final class LateRequestsTest {
     }
 
     private void assertNothingComesBack(String... prefixes) {
-        for (String prefix : prefixes) {
-            Await.until(prefix + " is empty, seed " + seed, () -> read(prefix).isEmpty());
-        }
+        awaitEmpty(prefixes);
         network.deliverAll();
         for (String prefix : prefixes) {
             assertThat(read(prefix)).as("seed " + seed).isEmpty();
         }
+        assertSessionsSurvivedFaults();
+    }
+
+    /**
+     * A contender that gives up closes its fence and deletes its key in the background. Until then, a late request may
+     * still create the key. The leases outlast the test, so only that cleanup can remove it.
+     */
+    private void assertNoContenderRemains(String... prefixes) {
+        awaitEmpty(prefixes);
+        network.deliverAll();
+        awaitEmpty(prefixes);
+        assertSessionsSurvivedFaults();
+    }
+
+    private void awaitEmpty(String... prefixes) {
+        for (String prefix : prefixes) {
+            Await.until(prefix + " is empty, seed " + seed, () -> read(prefix).isEmpty());
+        }
+    }
+
+    private void assertSessionsSurvivedFaults() {
         assertThat(network.faultCount()).isPositive();
         assertThat(sessions).noneMatch(Session::isEnded);
     }
@@ -169,7 +189,18 @@ final class LateRequestsTest {
     @Test
     void locks() throws Exception {
         runRounds((session, random) -> hold(DistributedLock.of(session, "locks/a"), 1, 1, random));
-        assertNothingComesBack("locks/");
+        assertNoContenderRemains("locks/");
+    }
+
+    @Test
+    void a_late_request_that_overtakes_the_cleanup_of_its_contender() {
+        // These are the request and the first two attempts to close its fence.
+        for (int count = 0; count < 3; count++) {
+            network.holdNextWrite();
+        }
+        assertThatThrownBy(DistributedLock.of(sessions.get(1), "locks/a")::tryAcquire)
+                .isInstanceOf(CallFailedException.class);
+        assertNoContenderRemains("locks/");
     }
 
     @Test
@@ -182,7 +213,7 @@ final class LateRequestsTest {
                 hold(lock.writeLock(), SESSIONS, SESSIONS, random);
             }
         });
-        assertNothingComesBack("locks/");
+        assertNoContenderRemains("locks/");
     }
 
     @Test
@@ -191,7 +222,7 @@ final class LateRequestsTest {
             int permits = 1 + random.nextInt(2);
             hold(DistributedSemaphore.of(session, "printers", 2).asLock(permits), permits, 2, random);
         });
-        assertNothingComesBack("printers/claims/", "printers/queue/");
+        assertNoContenderRemains("printers/claims/", "printers/queue/");
     }
 
     @Test

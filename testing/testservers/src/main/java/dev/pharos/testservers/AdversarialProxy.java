@@ -96,7 +96,7 @@ public final class AdversarialProxy implements AutoCloseable {
     private final Queue<HeldRequest> held = new PriorityQueue<>(Comparator.comparingLong(HeldRequest::due));
     private final List<CompletableFuture<Response>> delivered = new ArrayList<>();
     private @Nullable Random faults;
-    private boolean holdsNextWrite;
+    private int writesToHold;
     private long now;
     private int faultCount;
 
@@ -145,9 +145,9 @@ public final class AdversarialProxy implements AutoCloseable {
         faults = null;
     }
 
-    /** Holds the next write until {@link #deliverAll}. */
+    /** Holds the next write until {@link #deliverAll}. Each further call holds one more write. */
     public synchronized void holdNextWrite() {
-        holdsNextWrite = true;
+        writesToHold++;
     }
 
     /** The number of requests that were held, and of responses that were dropped. */
@@ -193,8 +193,8 @@ public final class AdversarialProxy implements AutoCloseable {
             deliverUntil(++now);
         }
         int draw = random == null ? -1 : random.nextInt(10);
-        if (holdsNextWrite && WRITES.contains(method) && !isReadOnly(method, request)) {
-            holdsNextWrite = false;
+        if (writesToHold > 0 && WRITES.contains(method) && !isReadOnly(method, request)) {
+            writesToHold--;
             held.add(new HeldRequest(NEVER, delivery));
         } else if (random != null && draw < 2) {
             // From before the retry to long after the end of the test. A late read changes nothing.
