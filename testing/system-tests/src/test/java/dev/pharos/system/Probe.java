@@ -44,6 +44,7 @@ final class Probe implements AutoCloseable {
     private synchronized void recordFailure(Throwable failure) {
         if (failures.size() < MAX_FAILURES) {
             failures.add(Instant.now() + " " + failure);
+            System.out.println("a call failed at " + failures.get(failures.size() - 1));
         }
     }
 

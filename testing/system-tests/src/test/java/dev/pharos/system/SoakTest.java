@@ -145,8 +145,9 @@ class SoakTest {
                     .minusNanos(System.nanoTime() - start)
                     .toMillis());
             if (step % stepsPerSample == 0) {
-                monitor.sample(Duration.ofNanos(System.nanoTime() - start));
-                Files.writeString(PLOT, monitor.plot(DURATION));
+                Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+                monitor.sample(elapsed);
+                Files.writeString(PLOT, monitor.plot(Collections.max(List.of(DURATION, elapsed))));
             }
             if (step % STEPS_PER_FAULT == 1) {
                 injectFault(step / STEPS_PER_FAULT);
