@@ -100,18 +100,15 @@
 
     <!-- Libraries -->
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- The generator is older than the runtime, because 1.84 and 1.85 lack generators for some platforms. -->
-    <grpc.version>1.85.1</grpc.version>
-    <grpc.generator.version>1.83.1</grpc.generator.version>
+    <grpc.version>1.86.0</grpc.version>
     <protobuf.version>3.25.9</protobuf.version>
-    <protobuf.client.version>4.36.2</protobuf.client.version>
+    <protobuf.client.version>4.37.1</protobuf.client.version>
     <!-- Newer versions of the plugin need Maven 3.9. -->
-    <protobuf.plugin.version>3.10.2</protobuf.plugin.version>
-    <!-- 4.2.19 and 4.2.20 lack native libraries for some platforms. -->
-    <netty.version>4.2.18.Final</netty.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <snakeyaml.version>2.10</snakeyaml.version>
+    <protobuf.plugin.version>3.10.3</protobuf.plugin.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <snakeyaml.version>3.2</snakeyaml.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -119,10 +116,10 @@
     <picocli.version>4.7.7</picocli.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <diffutils.version>4.18</diffutils.version>
-    <pebble.version>4.1.2</pebble.version>
-    <dropwizard.version>4.2.39</dropwizard.version>
-    <micrometer.version>1.16.9</micrometer.version>
-    <aws.version>2.59.7</aws.version>
+    <pebble.version>4.2.1</pebble.version>
+    <dropwizard.version>4.2.40</dropwizard.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <aws.version>2.61.7</aws.version>
     <shedlock.version>7.10.1</shedlock.version>
     <tink.version>1.24.0</tink.version>
 
@@ -131,13 +128,13 @@
     <curator.version>5.9.0</curator.version>
     <zookeeper.version>3.9.6</zookeeper.version>
     <snappy.version>1.1.10.12</snappy.version>
-    <assertj.version>3.27.6</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <assertj.version>3.27.7</assertj.version>
+    <archunit.version>1.5.1</archunit.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
-    <jetcd.version>0.8.6</jetcd.version>
-    <selenium.version>4.53.0</selenium.version>
+    <jetcd.version>0.8.7</jetcd.version>
+    <selenium.version>4.55.0</selenium.version>
     <axe.version>4.10.2</axe.version>
 
     <!-- Checks -->
@@ -268,7 +265,7 @@
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.14.0</version>
+        <version>2.15.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.j2objc</groupId>
@@ -278,7 +275,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.50.0</version>
+        <version>2.54.0</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>
@@ -357,8 +354,10 @@
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-jdk14</artifactId>
+        <artifactId>slf4j-bom</artifactId>
         <version>${slf4j.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -410,11 +409,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -445,7 +444,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <outputDirectory>${jar.directory}</outputDirectory>
             <archive>
@@ -476,23 +475,23 @@
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
@@ -511,7 +510,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-checkstyle-plugin</artifactId>
@@ -527,7 +526,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -17,8 +17,8 @@
 
   <properties>
     <module.name>dev.pharos.spring</module.name>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
     <!-- The parent sets these directly, which would override Spring Boot's choice. -->
     <micrometer.version>1.18.0</micrometer.version>
     <assertj.version>3.27.7</assertj.version>

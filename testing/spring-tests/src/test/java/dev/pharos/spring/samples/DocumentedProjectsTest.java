@@ -224,7 +224,7 @@ final class DocumentedProjectsTest {
 
     @Test
     void spring_boot_4_has_tests_with_a_server() throws IOException, InterruptedException {
-        testSpringBoot("4.2.0", "2026.0.0", documented("spring.md", "xml", "spring-boot-starter-pharos"));
+        testSpringBoot("4.2.1", "2026.0.1", documented("spring.md", "xml", "spring-boot-starter-pharos"));
     }
 
     @Test
