@@ -1,5 +1,6 @@
 package dev.pharos.discovery.registration;
 
+import dev.pharos.client.model.CallFailedException;
 import java.util.HashMap;
 import java.util.concurrent.TimeUnit;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
@@ -617,12 +618,6 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             CompletableFuture<Void> isSafe =
                     isExported().thenCompose(isExported -> isExported ? CompletableFuture.allOf(delay, done) : done);
             Watcher watcher = client.watchAsync(WatchOptions.prefix(ackPrefix).withInitialState(), this);
-            // Without the permission to read the acknowledgements, the instance can only allow some time.
-            whenDone(watcher.ready(), (start, failure) -> {
-                if (failure != null) {
-                    detach(delay.thenRun(() -> done.complete(null)));
-                }
-            });
             try (watcher) {
                 Futures.awaitCompletion(isSafe, options.drainTimeout());
             }
@@ -635,6 +630,12 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                         label,
                         Long.toString(options.drainTimeout().toMillis()));
             }
+        }
+
+        /** Without the permission to read the acknowledgements, the instance can only allow some time. */
+        @Override
+        public void onEnd(CallFailedException reason) {
+            detach(delay.thenRun(() -> done.complete(null)));
         }
 
         @Override
