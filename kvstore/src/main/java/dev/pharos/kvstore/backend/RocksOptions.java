@@ -28,6 +28,9 @@ final class RocksOptions implements AutoCloseable {
     private static final long INFO_LOG_BYTES = 1 << 20;
     private static final int WRITE_BUFFERS = 4;
 
+    /** RocksDB raises its default from time to time, and the previous release of Pharos could not read such files. */
+    private static final int TABLE_FORMAT = 7;
+
     /** After each range deletion, the next read sorts all unflushed range deletions. */
     private static final int MAX_RANGE_DELETIONS = 2000;
 
@@ -87,6 +90,7 @@ final class RocksOptions implements AutoCloseable {
 
     private BlockBasedTableConfig table() {
         return new BlockBasedTableConfig()
+                .setFormatVersion(TABLE_FORMAT)
                 .setBlockCache(cache)
                 .setBlockSize(BLOCK_BYTES)
                 .setFilterPolicy(register(new BloomFilter(BLOOM_BITS_PER_KEY)))
