@@ -96,6 +96,7 @@ nav:
       - reference/guarantees.md
       - reference/performance.md
       - reference/java-api.md
+      - reference/versions.md
       - Javadoc: reference/javadoc.md
       - reference/spring-properties.md
       - reference/commands.md
