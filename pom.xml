@@ -119,7 +119,7 @@
     <pebble.version>4.2.1</pebble.version>
     <dropwizard.version>4.2.40</dropwizard.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <aws.version>2.61.7</aws.version>
+    <aws.version>2.61.5</aws.version>
     <shedlock.version>7.10.1</shedlock.version>
     <tink.version>1.24.0</tink.version>
 
