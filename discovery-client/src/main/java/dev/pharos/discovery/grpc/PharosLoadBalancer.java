@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ final class PharosLoadBalancer extends LoadBalancer {
     private final Map<String, InstanceConnection> connections = new HashMap<>();
 
     private ServiceSnapshot snapshot = ServiceSnapshot.EMPTY;
+    private Predicate<String> isLeaving = id -> false;
     private @Nullable ServiceLoadBalancer balancer;
     /** The last error of the name resolver; OK if it returned addresses since. */
     private Status resolutionError = Status.OK;
@@ -68,6 +70,7 @@ final class PharosLoadBalancer extends LoadBalancer {
         if (balancer == null) {
             balancer = new ServiceLoadBalancer(() -> instances.snapshot(), service.options());
         }
+        isLeaving = service.isLeaving();
         resolutionError = Status.OK;
         isResolutionCurrent = true;
         Map<String, EquivalentAddressGroup> groups = new HashMap<>();
@@ -103,6 +106,7 @@ final class PharosLoadBalancer extends LoadBalancer {
             }
         }
         instances = ConnectedInstances.of(snapshot, connections);
+        isLeaving = id -> false;
         resolutionError = error;
         isResolutionCurrent = true;
         updatePicker();
@@ -116,7 +120,8 @@ final class PharosLoadBalancer extends LoadBalancer {
             isResolutionCurrent = false;
         }
         if (balancer != null && !instances.connected().isEmpty()) {
-            helper.updateBalancingState(ConnectivityState.READY, new InstancePicker(balancer, instances.connected()));
+            helper.updateBalancingState(
+                    ConnectivityState.READY, new InstancePicker(balancer, instances.connected(), isLeaving));
         } else if (!isResolutionCurrent || connections.values().stream().anyMatch(InstanceConnection::mayConnect)) {
             helper.updateBalancingState(ConnectivityState.CONNECTING, constantPicker(PickResult.withNoResult()));
         } else {
@@ -218,10 +223,12 @@ final class PharosLoadBalancer extends LoadBalancer {
     private static final class InstancePicker extends SubchannelPicker {
         private final ServiceLoadBalancer balancer;
         private final Map<String, Subchannel> connected;
+        private final Predicate<String> isLeaving;
 
-        InstancePicker(ServiceLoadBalancer balancer, Map<String, Subchannel> connected) {
+        InstancePicker(ServiceLoadBalancer balancer, Map<String, Subchannel> connected, Predicate<String> isLeaving) {
             this.balancer = balancer;
             this.connected = connected;
+            this.isLeaving = isLeaving;
         }
 
         @Override
@@ -232,11 +239,12 @@ final class PharosLoadBalancer extends LoadBalancer {
 
         /**
          * An instance that was connected after this picker was made has no subchannel here. The call then waits for the
-         * next picker, which is on its way.
+         * next picker, which is on its way. So does a call to an instance whose drain may already be acknowledged.
          */
         private PickResult toPickResult(WeightedInstance instance) {
-            Subchannel subchannel = connected.get(instance.instance().id());
-            return subchannel == null
+            String id = instance.instance().id();
+            Subchannel subchannel = connected.get(id);
+            return subchannel == null || isLeaving.test(id)
                     ? PickResult.withNoResult()
                     : PickResult.withSubchannel(subchannel, new CallOutcomeTracer(balancer, instance));
         }

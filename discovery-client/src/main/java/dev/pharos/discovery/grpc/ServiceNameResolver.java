@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,8 +64,13 @@ final class ServiceNameResolver extends NameResolver {
     /** Whether the registry has responded, or the timeout for that has expired. */
     private volatile boolean isInitialWaitOver;
 
-    /** All instances, whatever their status, and the options to pick one. */
-    record ResolvedService(ServiceSnapshot snapshot, LoadBalancerOptions options) {}
+    /**
+     * All instances, whatever their status, and the options to pick one.
+     *
+     * @param isLeaving tests whether the instance with an ID has become unavailable since, in which case another result
+     *     or an error will follow
+     */
+    record ResolvedService(ServiceSnapshot snapshot, LoadBalancerOptions options, Predicate<String> isLeaving) {}
 
     ServiceNameResolver(ServiceView view, ServiceTarget target, Executor offloadExecutor) {
         this.view = view;
@@ -130,7 +136,7 @@ final class ServiceNameResolver extends NameResolver {
         }
         if (!groups.isEmpty()) {
             Attributes attributes = Attributes.newBuilder()
-                    .set(RESOLVED_SERVICE, new ResolvedService(snapshot, options))
+                    .set(RESOLVED_SERVICE, new ResolvedService(snapshot, options, id -> hasLeftSince(known, id)))
                     .build();
             current.onAddresses(groups, attributes);
         } else if (isInitialWaitOver) {
@@ -142,6 +148,12 @@ final class ServiceNameResolver extends NameResolver {
                 }
             }));
         }
+    }
+
+    private boolean hasLeftSince(ServiceSnapshot known, String id) {
+        ServiceSnapshot latest = view.snapshot();
+        return latest != known
+                && latest.find(id).filter(ServiceInstance::isAvailable).isEmpty();
     }
 
     @Override

@@ -38,6 +38,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -164,6 +167,26 @@ final class GrpcDiscoveryTest {
         }
         leaving.releaseBlockedCall();
         assertThat(blocked.join()).isEqualTo("leaving");
+    }
+
+    @Test
+    void a_drained_instance_gets_no_call_while_the_name_resolver_is_busy() throws Exception {
+        Registration leaving = register(serve("leaving"));
+        ExecutorService lookups = Executors.newSingleThreadExecutor();
+        resources.push(lookups::shutdownNow);
+        ManagedChannel channel =
+                channel(GrpcDiscovery.channel(discovery, service).offloadExecutor(lookups));
+        awaitAnswerFrom("leaving", channel);
+        CompletableFuture<Void> slowLookup = new CompletableFuture<>();
+        lookups.execute(slowLookup::join);
+        register(serve("staying"));
+
+        leaving.close();
+
+        CallOptions impatient = CallOptions.DEFAULT.withDeadlineAfter(300, TimeUnit.MILLISECONDS);
+        assertThatThrownBy(() -> TestGrpcServer.ask(channel, impatient, "")).hasMessageContaining("DEADLINE_EXCEEDED");
+        slowLookup.complete(null);
+        assertThat(TestGrpcServer.ask(channel)).isEqualTo("staying");
     }
 
     @Test

@@ -105,7 +105,7 @@ final class TestGrpcServer implements AutoCloseable {
     }
 
     static String ask(Channel channel, CallOptions options, String request) {
-        CallOptions limited = options.withDeadlineAfter(60, TimeUnit.SECONDS);
+        CallOptions limited = options.getDeadline() != null ? options : options.withDeadlineAfter(60, TimeUnit.SECONDS);
         return ClientCalls.blockingUnaryCall(channel, METHOD, limited, StringValue.of(request))
                 .getValue();
     }
