@@ -39,12 +39,13 @@ final class Contenders implements AutoCloseable {
         start(name, Node.application(RecipeClient.class, history(name), pauseMillis));
     }
 
-    /** Starts a client with the libraries of an earlier source tree, whose API lacks two of the methods. */
+    /** Starts a client with the libraries of an earlier source tree. */
     void startFrom(Path tree, String name) throws IOException {
-        String source = Files.readString(SOURCE)
-                .replace("package dev.pharos.system;", "")
-                .replace(".commitAndRelease(", ".commit(")
-                .replace(".increment()", ".incrementAndGet()");
+        String source = Files.readString(SOURCE).replace("package dev.pharos.system;", "");
+        // Two of the methods are missing in commits from before the API was frozen.
+        if (Files.notExists(tree.resolve("recipes/api"))) {
+            source = source.replace(".commitAndRelease(", ".commit(").replace(".increment()", ".incrementAndGet()");
+        }
         Path file = Files.writeString(directory.resolve(name + ".java"), source);
         String libraries = tree.resolve("target/distribution/lib") + "/*";
         start(

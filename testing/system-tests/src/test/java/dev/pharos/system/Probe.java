@@ -1,5 +1,6 @@
 package dev.pharos.system;
 
+import dev.pharos.testkit.await.Await;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,10 +18,15 @@ final class Probe implements AutoCloseable {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final List<Long> latencies = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
+    private final String name;
     private long successes;
 
-    static Probe start(Duration pause, Callable<?> call) {
-        Probe probe = new Probe();
+    private Probe(String name) {
+        this.name = name;
+    }
+
+    static Probe start(String name, Duration pause, Callable<?> call) {
+        Probe probe = new Probe(name);
         Object unused = probe.thread.scheduleWithFixedDelay(
                 () -> probe.measure(call), 0, pause.toNanos(), TimeUnit.NANOSECONDS);
         return probe;
@@ -44,12 +50,18 @@ final class Probe implements AutoCloseable {
     private synchronized void recordFailure(Throwable failure) {
         if (failures.size() < MAX_FAILURES) {
             failures.add(Instant.now() + " " + failure);
-            System.out.println("a call failed at " + failures.get(failures.size() - 1));
+            System.out.println(name + " failed at " + failures.get(failures.size() - 1));
         }
     }
 
     synchronized long successes() {
         return successes;
+    }
+
+    /** Waits until one more call has succeeded. */
+    void awaitSuccess() {
+        long before = successes();
+        Await.until("a call of the probe " + name + " succeeds", () -> successes() > before);
     }
 
     /** Returns the first failures. */

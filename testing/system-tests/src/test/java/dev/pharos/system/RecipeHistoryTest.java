@@ -66,7 +66,8 @@ class RecipeHistoryTest {
         Client filler = resources.push(
                 Client.builder().environment(cluster.environment()).build());
         String value = "x".repeat(10_000);
-        resources.push(Probe.start(Duration.ofMillis(50), () -> filler.kv().put("filler", value)));
+        resources.push(
+                Probe.start("filler", Duration.ofMillis(50), () -> filler.kv().put("filler", value)));
         contenders = resources.push(new Contenders(directory, cluster, Duration.ofMillis(20)));
         for (String name : List.of("a", "b", "c")) {
             contenders.start(name);

@@ -105,10 +105,6 @@ final class ResourceMonitor {
             subject.record(Measure.HEAP, time, heapAfterCollection(subject.node) / MIB);
             subject.files.ifPresent(files -> subject.record(Measure.DISK, time, size(files) / MIB));
         }
-        // The forced collections are not part of the latency that users would see.
-        for (Subject subject : subjects) {
-            double unused = subject.p99.getAsDouble();
-        }
     }
 
     private static long status(Path process, String field) throws IOException {

@@ -3,12 +3,12 @@ package dev.pharos.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.Get;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.http.DiscoveryHttpClient;
 import dev.pharos.recipes.queue.WorkQueue;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.system.Cluster.Member;
-import dev.pharos.system.ResourceMonitor.Measure;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.await.Pause;
 import dev.pharos.testkit.port.FreePort;
@@ -34,8 +34,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntToDoubleFunction;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,6 +68,7 @@ class SoakTest {
 
     private final ResourceStack resources = new ResourceStack();
     private final ResourceMonitor monitor = new ResourceMonitor();
+    private final List<Probe> probes = new ArrayList<>();
     private final List<Probe> serviceCalls = new ArrayList<>();
     private final List<Node> instances = new ArrayList<>();
     private final List<Node> tools = new ArrayList<>();
@@ -77,6 +76,7 @@ class SoakTest {
     private final AtomicLong sequence = new AtomicLong();
     private Cluster cluster;
     private Contenders contenders;
+    private Client throughAgent;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -87,21 +87,6 @@ class SoakTest {
     }
 
     @Test
-    void a_leak_is_a_trend_but_warming_up_a_step_and_spikes_are_not() {
-        assertThat(Measure.HEAP.isRising(series(minute -> 20 + minute * 0.1))).isTrue();
-        assertThat(Measure.HEAP.isRising(series(minute -> 20 + Math.min(minute, 20))))
-                .isFalse();
-        assertThat(Measure.HEAP.isRising(series(minute -> minute < 70 ? 20 : 30)))
-                .isFalse();
-        assertThat(Measure.HEAP.isRising(series(minute -> minute % 10 == 0 ? minute * 10 : 20)))
-                .isFalse();
-    }
-
-    private static List<Double> series(IntToDoubleFunction value) {
-        return IntStream.range(0, 90).mapToDouble(value).boxed().toList();
-    }
-
-    @Test
     void nothing_grows_and_nothing_is_lost() throws Exception {
         Prerequisites.program("haproxy");
         System.out.println("running for " + DURATION + " in " + directory + "; the plot is " + PLOT);
@@ -109,11 +94,12 @@ class SoakTest {
         Client client = connect(cluster.environment().get("ETCDCTL_ENDPOINTS"));
         startApplications();
         startTools();
-        callService(DiscoveryHttpClient.wrap(http().build(), resources.push(DiscoveryClient.of(client))));
+        callService("discovery", DiscoveryHttpClient.wrap(http().build(), resources.push(DiscoveryClient.of(client))));
         WorkQueue jobs = WorkQueue.of(resources.push(Session.openRecovering(client, Duration.ofSeconds(10))), "jobs");
-        Probe producer = probe(() -> addJob(jobs));
+        Probe producer = probe("queue", () -> addJob(jobs));
 
         run();
+        awaitRecovery();
 
         producer.close();
         serviceCalls.forEach(Probe::close);
@@ -123,7 +109,6 @@ class SoakTest {
                 "%d jobs, %d calls to the service%n",
                 producer.successes(),
                 serviceCalls.stream().mapToLong(Probe::successes).sum());
-        assertThat(producer.successes()).isPositive();
         assertThat(unprocessedJobs)
                 .as("jobs that were added but never processed")
                 .isEmpty();
@@ -147,16 +132,30 @@ class SoakTest {
             if (step % stepsPerSample == 0) {
                 Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
                 monitor.sample(elapsed);
+                // The collections that a sample forces are not part of the latency that users would see.
+                probes.forEach(Probe::takeP99Millis);
+                forgetProcessedJobs(instances.get(0));
                 Files.writeString(PLOT, monitor.plot(Collections.max(List.of(DURATION, elapsed))));
             }
             if (step % STEPS_PER_FAULT == 1) {
                 injectFault(step / STEPS_PER_FAULT);
-                cluster.awaitServing();
-                contenders.awaitProgress();
+                awaitRecovery();
             } else {
                 deploy();
             }
         }
+    }
+
+    /** Waits until every kind of call succeeds again, and until the agent's copy has a new write. */
+    private void awaitRecovery() throws IOException {
+        cluster.awaitServing();
+        contenders.awaitProgress();
+        probes.forEach(Probe::awaitSuccess);
+        long revision = (long) cluster.leader().metric("etcd_debugging_mvcc_current_revision");
+        Get copy = Get.prefix("data/").serializable();
+        Await.until(
+                "the agent's copy is current",
+                () -> throughAgent.kv().get(copy).keyValues().stream().anyMatch(pair -> pair.modRevision() > revision));
     }
 
     private void startCluster() throws IOException, InterruptedException {
@@ -167,7 +166,8 @@ class SoakTest {
         cluster.awaitServing();
         for (Member member : cluster.members()) {
             Client client = connect(member.clientUrl());
-            Probe puts = probe(() -> client.kv().put("data/" + sequence.incrementAndGet() % 100, VALUE));
+            Probe puts = probe(
+                    member.node().name(), () -> client.kv().put("data/" + sequence.incrementAndGet() % 100, VALUE));
             monitor.add(member.node(), Optional.of(member.dataDir()), puts::takeP99Millis);
         }
     }
@@ -176,7 +176,7 @@ class SoakTest {
         resources.push(() -> instances.forEach(Node::close));
         int port = startInstance();
         HttpClient http = http().build();
-        Probe calls = probe(() -> call(http, "http://127.0.0.1:" + port));
+        Probe calls = probe("orders", () -> call(http, "http://127.0.0.1:" + port));
         monitor.add(instances.get(0), Optional.empty(), calls::takeP99Millis);
         startInstance();
         contenders = resources.push(new Contenders(directory, cluster, CALL_PAUSE.multipliedBy(2)));
@@ -189,12 +189,12 @@ class SoakTest {
 
     private void startTools() throws IOException {
         int agentPort = FreePort.next();
-        Client throughAgent = connect("127.0.0.1:" + agentPort);
+        throughAgent = connect("127.0.0.1:" + agentPort);
         startTool("agent", """
                 pharos agent --data-dir=agent --listen-addr=127.0.0.1:%d --follow=data/
                 --dns-addr=127.0.0.1:%d --http-addr=127.0.0.1:%d --advertise-host=127.0.0.1
                 """.formatted(agentPort, FreePort.nextWithUdp(), FreePort.next()));
-        Probe reads = probe(() -> throughAgent.kv().get("data/1"));
+        Probe reads = probe("agent", () -> throughAgent.kv().get("data/1"));
         monitor.add(tools.get(0), Optional.of(directory.resolve("agent")), reads::takeP99Millis);
 
         int proxyPort = FreePort.next();
@@ -203,6 +203,7 @@ class SoakTest {
                 "haproxy-template --home proxy --exec --set http=127.0.0.1:%d --set stats=127.0.0.1:%d"
                         .formatted(proxyPort, FreePort.next()));
         Probe calls = callService(
+                "haproxy",
                 http().proxy(ProxySelector.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), proxyPort)))
                         .build());
         monitor.add(tools.get(1), Optional.of(directory.resolve("proxy")), calls::takeP99Millis);
@@ -279,11 +280,11 @@ class SoakTest {
     }
 
     /** Calls the service continuously after the first success. No call may fail from then on. */
-    private Probe callService(HttpClient http) {
-        try (Probe first = Probe.start(CALL_PAUSE, () -> call(http, "http://orders"))) {
-            Await.until("the service responds", () -> first.successes() > 0);
+    private Probe callService(String name, HttpClient http) {
+        try (Probe first = Probe.start(name, CALL_PAUSE, () -> call(http, "http://orders"))) {
+            first.awaitSuccess();
         }
-        Probe calls = probe(() -> call(http, "http://orders"));
+        Probe calls = probe(name, () -> call(http, "http://orders"));
         serviceCalls.add(calls);
         return calls;
     }
@@ -302,8 +303,10 @@ class SoakTest {
         return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     }
 
-    private Probe probe(Callable<?> call) {
-        return resources.push(Probe.start(CALL_PAUSE, call));
+    private Probe probe(String name, Callable<?> call) {
+        Probe probe = resources.push(Probe.start(name, CALL_PAUSE, call));
+        probes.add(probe);
+        return probe;
     }
 
     private Client connect(String endpoints) {

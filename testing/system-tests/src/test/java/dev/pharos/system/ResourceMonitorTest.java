@@ -1,0 +1,29 @@
+package dev.pharos.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.system.ResourceMonitor.Measure;
+import java.util.List;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("nightly")
+@Tag("system")
+class ResourceMonitorTest {
+    @Test
+    void a_leak_is_a_trend_but_warming_up_a_step_and_spikes_are_not() {
+        assertThat(Measure.HEAP.isRising(series(minute -> 20 + minute * 0.1))).isTrue();
+        assertThat(Measure.HEAP.isRising(series(minute -> 20 + Math.min(minute, 20))))
+                .isFalse();
+        assertThat(Measure.HEAP.isRising(series(minute -> minute < 70 ? 20 : 30)))
+                .isFalse();
+        assertThat(Measure.HEAP.isRising(series(minute -> minute % 10 == 0 ? minute * 10 : 20)))
+                .isFalse();
+    }
+
+    private static List<Double> series(IntToDoubleFunction value) {
+        return IntStream.range(0, 90).mapToDouble(value).boxed().toList();
+    }
+}
