@@ -39,4 +39,9 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: nightly-logs
-          path: target/nightly/*.log
+          # A failed system test keeps its temporary directory.
+          path: |
+            target/nightly/*.log
+            target/soak.svg
+            /tmp/junit*/*.log
+            /tmp/junit*/*.history
