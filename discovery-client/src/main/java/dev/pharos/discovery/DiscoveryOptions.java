@@ -58,7 +58,7 @@ public record DiscoveryOptions(
     public enum DrainAcks {
         /** The consumer writes the revision it has processed, so that draining instances can stop without delay. */
         ON,
-        /** The consumer only reads. Draining instances then wait for their drain delay. */
+        /** The consumer only reads. Draining instances wait for their drain delay if all consumers only read. */
         OFF
     }
 

@@ -1,7 +1,5 @@
 package dev.pharos.discovery;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @EveryServer
 @Timeout(120)
@@ -102,11 +102,24 @@ final class DiscoveryClientTest {
                 request.withId("a").withStatus(InstanceStatus.WARMING).withDrainTimeout(Duration.ofHours(1)));
         discovery.admin().override(service, "a", InstanceOverride.status(override, ""));
         SnapshotWaiter.awaitSnapshot(
-                view, snapshot -> snapshot.find("a").filter(one -> one.status() == override).isPresent());
+                view,
+                snapshot -> snapshot.find("a")
+                        .filter(one -> one.status() == override)
+                        .isPresent());
 
         registration.close();
 
         assertThat(view.pick()).isEmpty();
+    }
+
+    @Test
+    @Timeout(20)
+    void consumers_acknowledge_the_shutdown_of_an_instance_in_maintenance() {
+        ServiceView view = discovery.service(service);
+        try (Registration registration = discovery.register(request.withDrainTimeout(Duration.ofHours(1)))) {
+            registration.publish(InstanceStatus.MAINTENANCE, "new disk");
+            SnapshotWaiter.awaitSnapshot(view, snapshot -> snapshot.size() == 1);
+        }
     }
 
     @Test

@@ -1,7 +1,5 @@
 package dev.pharos.discovery;
 
-import dev.pharos.discovery.registration.RegistrationOptions;
-import java.util.concurrent.TimeoutException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
@@ -17,6 +15,7 @@ import dev.pharos.discovery.internal.RegistryAccess;
 import dev.pharos.discovery.internal.SharedSessions;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
+import dev.pharos.discovery.registration.RegistrationOptions;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.formats.registry.DiscoveryKeys;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -58,7 +58,8 @@ final class FleetTest {
     private final RegistrationRequest request = RegistrationRequest.of(service)
             .withHost("10.0.0.7")
             .withPort("http", 8080)
-            .withDrainTimeout(FOR_EVER);
+            .withDrainTimeout(FOR_EVER)
+            .withDrainDelay(FOR_EVER);
 
     private final Client client =
             resources.push(Client.connect(cluster.member(0).endpoint()));

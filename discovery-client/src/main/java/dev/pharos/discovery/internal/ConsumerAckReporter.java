@@ -128,7 +128,9 @@ public final class ConsumerAckReporter implements AutoCloseable {
         if (after.draining().stream().anyMatch(id -> wasWritten(id, before, after))
                 || before.preserved().isEmpty() != after.preserved().isEmpty()) {
             execute(() -> {
-                if (acks.replace(prefix, ackOf(after)) != null && delayed.add(prefix)) {
+                ConsumerAck ack = ackOf(after);
+                ConsumerAck previous = acks.replace(prefix, ack);
+                if (previous != null && !previous.equals(ack) && delayed.add(prefix)) {
                     schedule(DELAY_MILLIS, () -> {
                         delayed.remove(prefix);
                         onChanged(prefix);

@@ -1,10 +1,6 @@
 package dev.pharos.discovery.registration;
 
-import dev.pharos.client.model.CallFailedException;
-import java.util.HashMap;
-import java.util.concurrent.TimeUnit;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
-import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
@@ -13,6 +9,7 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
@@ -48,13 +45,14 @@ import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -446,6 +444,10 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 return;
             }
             published.instance = published.instance.withStatus(InstanceStatus.DRAINING);
+            // Consumers would not acknowledge the status MAINTENANCE, which counts as worse.
+            if (published.health == InstanceStatus.MAINTENANCE) {
+                published.health = InstanceStatus.DRAINING;
+            }
             write();
             closed = true;
             leaseSubscription.close();
@@ -603,7 +605,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         private final long revision;
         private final DrainMode mode;
         private final Map<Bytes, Long> acknowledged = new HashMap<>();
-        private final CompletableFuture<Void> delay = new CompletableFuture<Void>().completeOnTimeout(null, options.drainDelay().toNanos(), TimeUnit.NANOSECONDS);
+        private final CompletableFuture<Void> delay = new CompletableFuture<Void>()
+                .completeOnTimeout(null, options.drainDelay().toNanos(), TimeUnit.NANOSECONDS);
         private final CompletableFuture<Void> done = new CompletableFuture<>();
         private volatile boolean isAcknowledged;
 

@@ -10,8 +10,8 @@ import java.util.List;
  * @param ttl how long the instance stays registered after a crash, in whole seconds
  * @param drainTimeout the maximum time that closing the registration waits for all consumers to notice; 10 seconds by
  *     default
- * @param drainDelay the part of the drain timeout that elapses if the consumers cannot acknowledge a drain, because they
- *     only read or are in another site; 2 seconds by default
+ * @param drainDelay how long closing the registration waits if the service is exported to other sites, or if none of
+ *     its consumers acknowledges drains; 2 seconds by default. The drain timeout also limits this wait
  * @param idConflictPolicy what to do if another process has registered the same id
  * @param missingPortPolicy what to do if the request has no port
  * @param checks the health checks that decide whether the instance receives calls. An instance without checks counts as
@@ -57,9 +57,8 @@ public record RegistrationOptions(
         if (drainTimeout.isNegative()) {
             throw new IllegalArgumentException("the drain timeout must not be negative: " + drainTimeout);
         }
-        if (drainDelay.isNegative() || drainDelay.compareTo(drainTimeout) > 0) {
-            throw new IllegalArgumentException(
-                    "the drain delay must be between zero and the drain timeout of " + drainTimeout + ": " + drainDelay);
+        if (drainDelay.isNegative()) {
+            throw new IllegalArgumentException("the drain delay must not be negative: " + drainDelay);
         }
         checks = List.copyOf(checks);
     }

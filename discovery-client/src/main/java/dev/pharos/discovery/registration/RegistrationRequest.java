@@ -104,26 +104,42 @@ public record RegistrationRequest(
     public RegistrationRequest withTtl(Duration duration) {
         return withOptions(new RegistrationOptions(
                 duration,
-                options.drainTimeout(), options.drainDelay(),
+                options.drainTimeout(),
+                options.drainDelay(),
                 options.idConflictPolicy(),
                 options.missingPortPolicy(),
                 options.checks()));
     }
 
-    /**
-     * Sets the maximum time that closing the registration waits for all consumers to notice. If the consumers cannot
-     * acknowledge a drain, the whole time elapses. Use {@link #withOptions} to set the two times separately.
-     */
+    /** Sets the maximum time that closing the registration waits for all consumers to notice. */
     public RegistrationRequest withDrainTimeout(Duration duration) {
+        return withDrain(duration, options.drainDelay());
+    }
+
+    /**
+     * Sets how long closing the registration waits if the service is exported to other sites, or if none of its
+     * consumers acknowledges drains. The drain timeout also limits this wait.
+     */
+    public RegistrationRequest withDrainDelay(Duration duration) {
+        return withDrain(options.drainTimeout(), duration);
+    }
+
+    private RegistrationRequest withDrain(Duration timeout, Duration delay) {
         return withOptions(new RegistrationOptions(
-                options.ttl(), duration, duration, options.idConflictPolicy(), options.missingPortPolicy(), options.checks()));
+                options.ttl(),
+                timeout,
+                delay,
+                options.idConflictPolicy(),
+                options.missingPortPolicy(),
+                options.checks()));
     }
 
     /** Takes over the id if another process has registered it. */
     public RegistrationRequest withTakeOver() {
         return withOptions(new RegistrationOptions(
                 options.ttl(),
-                options.drainTimeout(), options.drainDelay(),
+                options.drainTimeout(),
+                options.drainDelay(),
                 IdConflictPolicy.TAKE_OVER,
                 options.missingPortPolicy(),
                 options.checks()));
@@ -133,7 +149,8 @@ public record RegistrationRequest(
     public RegistrationRequest withoutPort() {
         RegistrationOptions portless = new RegistrationOptions(
                 options.ttl(),
-                options.drainTimeout(), options.drainDelay(),
+                options.drainTimeout(),
+                options.drainDelay(),
                 options.idConflictPolicy(),
                 MissingPortPolicy.NO_PORT,
                 options.checks());
@@ -144,7 +161,8 @@ public record RegistrationRequest(
     public RegistrationRequest withChecks(HealthCheck... checks) {
         return withOptions(new RegistrationOptions(
                 options.ttl(),
-                options.drainTimeout(), options.drainDelay(),
+                options.drainTimeout(),
+                options.drainDelay(),
                 options.idConflictPolicy(),
                 options.missingPortPolicy(),
                 List.of(checks)));

@@ -47,7 +47,12 @@ final class PublishedInstances {
 
     /** The TTL outlasts a restart of the agent. */
     private static final RegistrationOptions OPTIONS = new RegistrationOptions(
-            Duration.ofSeconds(30), Duration.ZERO, Duration.ZERO, IdConflictPolicy.TAKE_OVER, MissingPortPolicy.NO_PORT, List.of());
+            Duration.ofSeconds(30),
+            Duration.ZERO,
+            Duration.ZERO,
+            IdConflictPolicy.TAKE_OVER,
+            MissingPortPolicy.NO_PORT,
+            List.of());
 
     static final long DRAIN_SECONDS = 2;
     private static final long WRITE_SECONDS = 3;

@@ -5,15 +5,9 @@ import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.services.RegistryReader.ConsumerSummary;
 import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
-import dev.pharos.client.kv.Get;
-import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.model.KeyValue;
-import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.InstanceStatus;
-import dev.pharos.formats.registry.MalformedValueException;
-import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 import java.time.Duration;
@@ -92,7 +86,7 @@ final class InstanceCommands {
             print(context, service, id);
             Duration wait = status.equals(DRAINING) ? command.arguments().duration(WAIT.name()) : Duration.ZERO;
             if (!wait.isZero()) {
-                awaitConsumers(context, service, revision, wait);
+                awaitConsumers(context, service, id, revision, wait);
             }
         }
     }
@@ -133,11 +127,17 @@ final class InstanceCommands {
      *
      * @throws ExitException if a consumer has not acknowledged it in time
      */
-    private static void awaitConsumers(ServicesContext context, String service, long revision, Duration timeout)
+    private static void awaitConsumers(
+            ServicesContext context, String service, String id, long revision, Duration timeout)
             throws InterruptedException {
         long start = System.nanoTime();
         ConsumerSummary summary = context.registry().consumers(service);
+        String instanceKey = context.keys().key(service, KeyType.INSTANCE, id);
         while (summary.count() == 0 || summary.minRevision() < revision) {
+            // Consumers acknowledge nothing for an instance that is not registered.
+            if (context.client().kv().get(instanceKey).isEmpty()) {
+                return;
+            }
             if (System.nanoTime() - start >= timeout.toNanos()) {
                 if (summary.count() == 0) {
                     return;

@@ -66,10 +66,8 @@ public final class RegisterServiceCommand implements Command {
             RegistrationRequest registrationRequest = RegistrationRequest.of(service)
                     .withAttributes(attributes(runningCommand))
                     .withWeight(Math.toIntExact(arguments.integer("weight")))
-                    .withTtl(arguments.duration("ttl"));
-            if (arguments.isSet("grace")) {
-                registrationRequest = registrationRequest.withDrainTimeout(arguments.duration("grace"));
-            }
+                    .withTtl(arguments.duration("ttl"))
+                    .withDrainTimeout(arguments.duration("grace"));
             for (Map.Entry<String, String> port : ServiceCommands.parsePairs(strings(arguments, "port"), "a port")
                     .entrySet()) {
                 registrationRequest = registrationRequest.withPort(port.getKey(), Integer.parseInt(port.getValue()));

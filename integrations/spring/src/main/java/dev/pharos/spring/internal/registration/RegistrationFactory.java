@@ -63,7 +63,8 @@ public record RegistrationFactory(
                         attributes.tags(),
                         attributes.metadata()))
                 .withTtl(registration.ttl())
-                .withDrainTimeout(registration.drainTimeout());
+                .withDrainTimeout(registration.drainTimeout())
+                .withDrainDelay(registration.drainTimeout());
         if (StringUtils.hasText(registration.instanceId())) {
             request = request.withId(registration.instanceId());
         }
