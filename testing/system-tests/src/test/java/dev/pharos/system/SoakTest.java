@@ -163,6 +163,9 @@ class SoakTest {
         String flags =
                 "--quota-backend-bytes=%d --auto-compaction-min-retention=%ds".formatted(quota, RETENTION.toSeconds());
         cluster = resources.push(new Cluster(directory, Cluster.Options.plain(Node.CURRENT, directory, flags)));
+        // The first start of a tool creates its class archive, which must not count against a timeout.
+        cluster.run("haproxy-template --version");
+        cluster.run("pharos version");
         cluster.awaitServing();
         for (Member member : cluster.members()) {
             Client client = connect(member.clientUrl());
