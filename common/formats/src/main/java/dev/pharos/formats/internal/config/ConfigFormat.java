@@ -19,6 +19,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.LoadSettingsBuilder;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
@@ -192,9 +193,7 @@ public enum ConfigFormat {
         }
 
         List<Map<String, String>> yaml(String text) {
-            LoadSettings settings = LoadSettings.builder()
-                    .setMaxAliasesForCollections(Integer.MAX_VALUE)
-                    .build();
+            LoadSettings settings = settings();
             // The composer would overflow the stack.
             int depth = 0;
             for (Event event : new Parse(settings).parseString(text)) {
@@ -212,6 +211,17 @@ public enum ConfigFormat {
                 documents.add(document);
             }
             return documents;
+        }
+
+        /** Spring's notation for keys with special characters, such as {@code [a/b]}, is a sequence in YAML. */
+        private static LoadSettings settings() {
+            LoadSettingsBuilder settings = LoadSettings.builder().setMaxAliasesForCollections(Integer.MAX_VALUE);
+            try {
+                settings.setAllowNonScalarKeys(true);
+            } catch (NoSuchMethodError olderVersion) {
+                // The application brings version 2 of the parser, which always allows such keys.
+            }
+            return settings.build();
         }
 
         private void yaml(Node node, String name, int depth) {
