@@ -790,6 +790,25 @@
         <!-- A separate directory, so that the normal build doesn't reuse classes that have warnings. -->
         <directory>${project.basedir}/target/quick</directory>
         <plugins>
+          <!-- Maven would download the next two plugins even to skip them. -->
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>toolchain-and-dependencies</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
           <!-- Source jars, for the editors of users who install the libraries. The launchers' build ends before this
                phase. -->
           <plugin>
