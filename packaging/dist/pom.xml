@@ -316,6 +316,26 @@
               </execution>
             </executions>
           </plugin>
+          <!-- In RPM, a tilde sorts a release candidate before its release. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <version>3.6.1</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>regex-property</goal>
+                </goals>
+                <configuration>
+                  <name>rpm.package.version</name>
+                  <value>${project.version}</value>
+                  <regex>-RC</regex>
+                  <replacement>~RC</replacement>
+                  <failIfNoMatch>false</failIfNoMatch>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>de.dentrassi.maven</groupId>
             <artifactId>rpm</artifactId>
@@ -329,6 +349,7 @@
                 <configuration>
                   <attach>false</attach>
                   <packageName>pharos</packageName>
+                  <version>${rpm.package.version}</version>
                   <architecture>x86_64</architecture>
                   <summary>etcd-compatible coordination service</summary>
                   <description>A replicated key-value store with leases, watches and service discovery.</description>
