@@ -3,8 +3,10 @@ package dev.pharos.testkit.architecture;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
+import java.lang.annotation.Target;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
+import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
@@ -87,7 +89,11 @@ public final class FrozenApi {
                 .sorted()
                 .collect(Collectors.joining(" "));
         boolean isImplementable = Modifier.isAbstract(type.getModifiers()) && !type.isSealed() && !type.isEnum();
-        return Stream.concat(supertypes, Stream.of(declaration + (isImplementable ? " requires " + required : "")))
+        Stream<String> targets = Stream.ofNullable(type.getAnnotation(Target.class))
+                .flatMap(target -> Stream.of(target.value()))
+                .map(element -> "annotates " + element);
+        return Stream.of(supertypes, targets, Stream.of(declaration + (isImplementable ? " requires " + required : "")))
+                .flatMap(lines -> lines)
                 .map(String::strip);
     }
 
@@ -98,9 +104,16 @@ public final class FrozenApi {
                 .filter(member -> !member.isSynthetic())
                 .map(member -> (Modifier.isStatic(member.getModifiers()) ? "static " : "")
                         + (Modifier.isProtected(member.getModifiers()) ? "protected " : "")
+                        + (forbidsOverride(member) ? "final " : "")
                         + (member instanceof Field field
                                 ? field.getGenericType().getTypeName() + " " + field.getName()
                                 : describe((Executable) member)));
+    }
+
+    private static boolean forbidsOverride(Member member) {
+        return member instanceof Method
+                && Modifier.isFinal(member.getModifiers())
+                && !Modifier.isFinal(member.getDeclaringClass().getModifiers());
     }
 
     private static String describe(Executable code) {
@@ -108,7 +121,11 @@ public final class FrozenApi {
                 ? method.getGenericReturnType().getTypeName() + " " + method.getName()
                 : "new";
         String exceptions = names(code.getGenericExceptionTypes());
-        return name + "(" + names(code.getGenericParameterTypes()) + (code.isVarArgs() ? "..." : "") + ")"
+        String bounds = Stream.of(code.getTypeParameters())
+                .filter(variable -> variable.getBounds()[0] != Object.class)
+                .map(variable -> "<" + variable + " extends " + names(variable.getBounds()) + "> ")
+                .collect(Collectors.joining());
+        return bounds + name + "(" + names(code.getGenericParameterTypes()) + (code.isVarArgs() ? "..." : "") + ")"
                 + (exceptions.isEmpty() ? "" : " throws " + exceptions);
     }
 
