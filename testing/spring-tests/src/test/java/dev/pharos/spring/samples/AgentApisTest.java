@@ -5,14 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalMemberAddress;
 import dev.pharos.testkit.selection.Campaigns;
 import java.io.IOException;
 import java.io.StringReader;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,8 +21,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,51 +33,12 @@ import org.xml.sax.InputSource;
  */
 @Tag("nightly")
 @Timeout(1200)
-class AgentApisTest extends ProcessFixture {
+class AgentApisTest extends AgentFixture {
     private static final Pattern VARYING = Pattern.compile(
             "versions__delta|last(Renewal|Updated)Timestamp|(registration|eviction|serviceUp)Timestamp");
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final int consul = LocalMemberAddress.reservePort();
-    private final int eureka = LocalMemberAddress.reservePort();
     private final long seed = Campaigns.seed(System.nanoTime());
     private final Random random = new Random(seed);
-    private LocalCluster cluster;
-
-    @BeforeEach
-    void startAgent() throws Exception {
-        cluster = LocalCluster.start(folder.resolve("data"));
-        start(List.of(
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "dev.pharos.agent.AgentMain",
-                        "--endpoints=" + cluster.clientUrl(),
-                        "--consul-addr=" + consul,
-                        "--eureka-addr=" + eureka,
-                        "--data-dir=" + folder.resolve("agent"),
-                        "--advertise-host=127.0.0.1",
-                        "--listen-addr=off",
-                        "--dns-addr=off",
-                        "--http-addr=off"))
-                .awaitOutput("; services: ");
-        await().until(() -> get("http://127.0.0.1:" + eureka + "/eureka/apps").contains("<applications>"));
-    }
-
-    @AfterEach
-    void stopServer() {
-        cluster.close();
-    }
-
-    private HttpResponse<String> send(int port, String method, String path, String body, String accept)
-            throws Exception {
-        return http.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                        .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-                        .headers("Accept", accept, "Content-Type", "application/json")
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
-    }
 
     private Program unchanged(String name, int port, boolean usesConsul) throws IOException {
         return app("unchanged", """
