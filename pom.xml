@@ -640,6 +640,7 @@
       <id>nightly</id>
       <modules>
         <module>samples/spring</module>
+        <module>testing/framework-apps</module>
         <module>testing/spring-apps</module>
         <module>testing/spring-tests</module>
       </modules>

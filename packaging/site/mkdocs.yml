@@ -60,6 +60,7 @@ nav:
       - Spring Boot:
           - use/spring.md
           - use/spring-migration.md
+      - use/frameworks.md
       - Coordination:
           - use/recipes-locks.md
           - use/recipes-coordination.md
