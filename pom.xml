@@ -134,6 +134,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <lincheck.version>3.7</lincheck.version>
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.10.2</axe.version>
 
@@ -641,6 +642,7 @@
       <modules>
         <module>samples/spring</module>
         <module>testing/framework-apps</module>
+        <module>testing/race-tests</module>
         <module>testing/spring-apps</module>
         <module>testing/spring-tests</module>
       </modules>
