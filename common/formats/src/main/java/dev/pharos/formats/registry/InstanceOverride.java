@@ -35,8 +35,8 @@ public record InstanceOverride(Optional<InstanceStatus> status, Optional<Integer
     }
 
     /**
-     * Returns the instance with the values of this override. An instance that reports {@code DRAINING} keeps that status,
-     * because it is about to stop.
+     * Returns the instance with the values of this override. An instance that reports {@code DRAINING} keeps that
+     * status, because it is about to stop.
      */
     public ServiceInstance applyTo(ServiceInstance instance) {
         ServiceInstance changed = instance.status() == InstanceStatus.DRAINING
