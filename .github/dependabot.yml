@@ -4,8 +4,9 @@ updates:
     directory: /
     schedule:
       interval: weekly
-    # The test applications stay on their versions of Spring Boot, because those versions are what they test.
+    # The test applications stay on their versions of the frameworks, because those versions are what they test.
     exclude-paths:
+      - testing/framework-apps/**
       - testing/spring-apps/**
     groups:
       minor:
