@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code bin/pharos cluster}, with and without servers. */
 @Timeout(300)
+@Tag("long")
 class ClusterCommandTest {
     private static final String ENDS_AT_ONCE = "echo \"cannot start: $*\"; exit 3\n";
 
@@ -45,7 +46,6 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("long")
     void a_secure_cluster_needs_tls_and_a_user_also_after_it_has_grown() throws Exception {
         try (ClusterShell shell = ClusterShell.in(folder)) {
             Prerequisites.program("curl");
@@ -109,7 +109,6 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("long")
     void members_are_frozen_killed_and_restarted_while_the_others_serve() throws Exception {
         try (ClusterShell shell = ClusterShell.in(folder)) {
             done(shell.run("start", "3"));
@@ -140,7 +139,6 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("long")
     void a_wrong_command_line_says_what_is_wrong_and_does_nothing() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE)) {
             for (String line :
@@ -177,7 +175,6 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("long")
     void a_failed_join_is_undone_and_a_recovery_knows_the_members_that_only_the_log_has() throws Exception {
         try (ClusterShell shell = ClusterShell.in(folder)) {
             done(shell.run("start", "1"));
@@ -193,7 +190,6 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("long")
     void a_member_that_cannot_start_shows_the_end_of_its_log() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE)) {
             Ended ended = shell.run("start", "1");
@@ -204,7 +200,6 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("long")
     void the_status_is_a_failure_if_the_running_members_have_no_leader() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, NEVER_SERVES)) {
             assertFailed(shell.run("start", "1", "--wait", "1ms"), "m1 is not serving");
@@ -213,7 +208,6 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("long")
     void ports_in_use_are_passed_over() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE);
                 ServerSocket other = new ServerSocket(shell.basePort() + 1, 1, InetAddress.getLoopbackAddress())) {
@@ -231,7 +225,6 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("long")
     void a_process_that_has_the_number_of_a_dead_member_is_left_alone() throws Exception {
         Process other = new ProcessBuilder("sleep", "1000").start();
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE)) {
@@ -246,7 +239,6 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("long")
     void a_port_in_use_is_reported_as_the_reason() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE)) {
             shell.run("start", "1");
