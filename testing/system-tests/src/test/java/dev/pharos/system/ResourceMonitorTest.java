@@ -23,6 +23,17 @@ class ResourceMonitorTest {
                 .isFalse();
     }
 
+    @Test
+    void a_sawtooth_is_a_trend_only_if_it_climbs() {
+        for (int period = 5; period <= 20; period++) {
+            int minutes = period;
+            IntToDoubleFunction sawtooth = minute -> 20 + 60.0 * (minute % minutes) / minutes;
+            assertThat(Measure.HEAP.isRising(series(sawtooth))).isFalse();
+            assertThat(Measure.HEAP.isRising(series(minute -> sawtooth.applyAsDouble(minute) + 2 * minute)))
+                    .isTrue();
+        }
+    }
+
     private static List<Double> series(IntToDoubleFunction value) {
         return IntStream.range(0, 90).mapToDouble(value).boxed().toList();
     }

@@ -45,9 +45,10 @@ import org.junit.jupiter.api.io.TempDir;
  * generator, a continuous backup, and applications that are deployed, acquire locks and process a queue. The test fails
  * if a resource keeps growing, if an acknowledged write is lost, or if a call to the service fails.
  *
- * <p>All settings are the defaults, except that the quota is small and the retention periods of the history and of the
- * backup are shortened. The sizes then reach their steady state in the first quarter of the run. Only the member m3 is
- * ever restarted, because a restart would hide a leak.
+ * <p>All settings are the defaults, except that the quota is small and that less of the history, the WAL and the backup
+ * is retained. The sizes on disk then reach their steady state in the first quarter of the run. RocksDB's cache needs
+ * about 50 minutes to fill, so a run of less than 90 minutes can report the resident memory of the members as rising.
+ * Only the member m3 is ever restarted, because a restart would hide a leak.
  */
 @Tag("nightly")
 @Tag("system")
@@ -160,8 +161,8 @@ class SoakTest {
 
     private void startCluster() throws IOException, InterruptedException {
         long quota = BYTES_PER_SECOND * RETENTION.toSeconds() * 2;
-        String flags =
-                "--quota-backend-bytes=%d --auto-compaction-min-retention=%ds".formatted(quota, RETENTION.toSeconds());
+        String flags = "--quota-backend-bytes=%d --auto-compaction-min-retention=%ds --max-wals=1"
+                .formatted(quota, RETENTION.toSeconds());
         cluster = resources.push(new Cluster(directory, Cluster.Options.plain(Node.CURRENT, directory, flags)));
         // The first start of a tool creates its class archive, which must not count against a timeout.
         cluster.run("haproxy-template --version");
