@@ -219,6 +219,10 @@ final class ServicesCommandsTest {
             ProgramResult repeated = run("drain", "orders", "b", "--wait", "1ms");
             assertThat(repeated.status()).isOne();
             assertThat(repeated.err()).contains("not all 2 consumers");
+            client.kv().put("discovery.followers/orders/hanging", "1 holding");
+            assertThat(run("drain", "orders", "lost", "--wait", "1ms", "--ahead")
+                            .status())
+                    .isOne();
             client.kv().delete("discovery.followers/orders/hanging");
         }
     }

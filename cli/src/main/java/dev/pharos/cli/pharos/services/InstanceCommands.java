@@ -5,7 +5,6 @@ import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.services.RegistryReader.ConsumerSummary;
 import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
-import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.runtime.process.ExitException;
@@ -85,10 +84,16 @@ final class InstanceCommands {
                     .orElseGet(() -> write(context, service, id, override, time));
             print(context, service, id);
             Duration wait = status.equals(DRAINING) ? command.arguments().duration(WAIT.name()) : Duration.ZERO;
-            if (!wait.isZero()) {
-                awaitConsumers(context, service, id, revision, wait);
+            if (!wait.isZero() && mayBeCalled(context, service, before)) {
+                awaitConsumers(context, service, revision, wait);
             }
         }
+    }
+
+    /** Consumers call an instance that is not registered only during self-preservation. */
+    private static boolean mayBeCalled(ServicesContext context, String service, Optional<InstanceRecord> record) {
+        return record.flatMap(InstanceRecord::reported).isPresent()
+                || context.registry().consumers(service).holdingCount() > 0;
     }
 
     private static boolean hasPermanently(InstanceRecord record, InstanceOverride wanted) {
@@ -127,17 +132,11 @@ final class InstanceCommands {
      *
      * @throws ExitException if a consumer has not acknowledged it in time
      */
-    private static void awaitConsumers(
-            ServicesContext context, String service, String id, long revision, Duration timeout)
+    private static void awaitConsumers(ServicesContext context, String service, long revision, Duration timeout)
             throws InterruptedException {
         long start = System.nanoTime();
         ConsumerSummary summary = context.registry().consumers(service);
-        String instanceKey = context.keys().key(service, KeyType.INSTANCE, id);
         while (summary.count() == 0 || summary.minRevision() < revision) {
-            // Consumers acknowledge nothing for an instance that is not registered.
-            if (context.client().kv().get(instanceKey).isEmpty()) {
-                return;
-            }
             if (System.nanoTime() - start >= timeout.toNanos()) {
                 if (summary.count() == 0) {
                     return;

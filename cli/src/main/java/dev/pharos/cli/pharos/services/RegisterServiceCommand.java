@@ -24,6 +24,7 @@ public final class RegisterServiceCommand implements Command {
                 "SERVICE [-- COMMAND ...]",
                 "Registers a service while a command runs, or until it is interrupted",
                 Flag.bool("at-once", "register without waiting for the command to listen on the first port"),
+                Flag.duration("drain-delay", "2s", "time to wait at shutdown if consumers cannot acknowledge a drain"),
                 Flag.duration("grace", "10s", "maximum time to wait at shutdown for consumers to stop calling"),
                 Flag.string("host", "", "address that consumers connect to; detected by default"),
                 Flag.string("id", "", "ID of the instance; host and first port by default"),
@@ -67,7 +68,8 @@ public final class RegisterServiceCommand implements Command {
                     .withAttributes(attributes(runningCommand))
                     .withWeight(Math.toIntExact(arguments.integer("weight")))
                     .withTtl(arguments.duration("ttl"))
-                    .withDrainTimeout(arguments.duration("grace"));
+                    .withDrainTimeout(arguments.duration("grace"))
+                    .withDrainDelay(arguments.duration("drain-delay"));
             for (Map.Entry<String, String> port : ServiceCommands.parsePairs(strings(arguments, "port"), "a port")
                     .entrySet()) {
                 registrationRequest = registrationRequest.withPort(port.getKey(), Integer.parseInt(port.getValue()));
