@@ -13,11 +13,13 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.discovery.registration.RegistrationState;
+import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.ServiceSettings;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
@@ -95,17 +97,21 @@ final class DiscoveryClientTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UP", "DRAINING", "MAINTENANCE"})
-    @Timeout(20)
+    @Timeout(60)
     void consumers_acknowledge_a_shutdown_whatever_status_an_operator_has_set(InstanceStatus override) {
         ServiceView view = discovery.service(service);
-        Registration registration = discovery.register(
-                request.withId("a").withStatus(InstanceStatus.WARMING).withDrainTimeout(Duration.ofHours(1)));
+        Registration registration = discovery.register(request.withId("a")
+                .withStatus(InstanceStatus.WARMING)
+                .withDrainTimeout(Duration.ofHours(1))
+                .withDrainDelay(Duration.ofHours(1)));
         discovery.admin().override(service, "a", InstanceOverride.status(override, ""));
         SnapshotWaiter.awaitSnapshot(
                 view,
                 snapshot -> snapshot.find("a")
                         .filter(one -> one.status() == override)
                         .isPresent());
+        Get acks = Get.prefix(DiscoveryKeys.defaults().consumerAckPrefix(service));
+        Await.until("the consumer is known", () -> client.kv().get(acks).count() > 0);
 
         registration.close();
 
@@ -113,10 +119,11 @@ final class DiscoveryClientTest {
     }
 
     @Test
-    @Timeout(20)
+    @Timeout(60)
     void consumers_acknowledge_the_shutdown_of_an_instance_in_maintenance() {
         ServiceView view = discovery.service(service);
-        try (Registration registration = discovery.register(request.withDrainTimeout(Duration.ofHours(1)))) {
+        try (Registration registration =
+                discovery.register(request.withDrainTimeout(Duration.ofHours(1)).withDrainDelay(Duration.ofHours(1)))) {
             registration.publish(InstanceStatus.MAINTENANCE, "new disk");
             SnapshotWaiter.awaitSnapshot(view, snapshot -> snapshot.size() == 1);
         }

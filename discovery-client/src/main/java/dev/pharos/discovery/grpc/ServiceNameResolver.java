@@ -153,6 +153,7 @@ final class ServiceNameResolver extends NameResolver {
     private boolean hasLeftSince(ServiceSnapshot known, String id) {
         ServiceSnapshot latest = view.snapshot();
         return latest != known
+                && !latest.available().isEmpty()
                 && latest.find(id).filter(ServiceInstance::isAvailable).isEmpty();
     }
 

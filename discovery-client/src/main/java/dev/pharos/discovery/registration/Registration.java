@@ -608,7 +608,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         private final CompletableFuture<Void> delay = new CompletableFuture<Void>()
                 .completeOnTimeout(null, options.drainDelay().toNanos(), TimeUnit.NANOSECONDS);
         private final CompletableFuture<Void> done = new CompletableFuture<>();
-        private volatile boolean isAcknowledged;
+        private volatile boolean isAwaitingAck = true;
 
         ConsumerAckWaiter(long revision, DrainMode mode) {
             this.revision = revision;
@@ -625,7 +625,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 Futures.awaitCompletion(isSafe, options.drainTimeout());
             }
             delay.cancel(false);
-            if (!done.isDone() && !isAcknowledged && !options.drainTimeout().isZero()) {
+            if (!done.isDone() && isAwaitingAck && !options.drainTimeout().isZero()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "{0} is stopping and may still receive calls, because not all consumers acknowledged its drain"
@@ -638,6 +638,12 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         /** Without the permission to read the acknowledgements, the instance can only allow some time. */
         @Override
         public void onEnd(CallFailedException reason) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "{0} cannot see whether consumers acknowledge its drain: {1}",
+                    label,
+                    reason.getMessage());
+            isAwaitingAck = false;
             detach(delay.thenRun(() -> done.complete(null)));
         }
 
@@ -655,17 +661,17 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                     acknowledged.remove(event.key());
                 }
             }
-            isAcknowledged = acknowledged.values().stream().allMatch(acked -> acked >= revision);
+            isAwaitingAck = acknowledged.values().stream().anyMatch(acked -> acked < revision);
             if (acknowledged.isEmpty() && mode == DrainMode.WAIT_FOR_UNKNOWN_CONSUMERS) {
                 // There may be consumers that only read.
                 detach(access.isWatched(keyName, options.drainDelay())
                         .thenCompose(isWatched -> isWatched ? delay : CompletableFuture.completedFuture(null))
                         .thenRun(() -> {
-                            if (isAcknowledged) {
+                            if (!isAwaitingAck) {
                                 done.complete(null);
                             }
                         }));
-            } else if (isAcknowledged) {
+            } else if (!isAwaitingAck) {
                 done.complete(null);
             }
         }

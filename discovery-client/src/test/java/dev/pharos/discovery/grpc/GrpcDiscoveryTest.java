@@ -178,6 +178,7 @@ final class GrpcDiscoveryTest {
                 channel(GrpcDiscovery.channel(discovery, service).offloadExecutor(lookups));
         awaitAnswerFrom("leaving", channel);
         CompletableFuture<Void> slowLookup = new CompletableFuture<>();
+        resources.push(() -> slowLookup.complete(null));
         lookups.execute(slowLookup::join);
         register(serve("staying"));
 

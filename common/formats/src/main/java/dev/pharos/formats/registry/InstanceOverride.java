@@ -4,7 +4,8 @@ import java.util.Optional;
 
 /**
  * An operator's override of an instance's status, weight or both. An override takes precedence over the values that the
- * instance registered. It is stored under its own key, so it outlives the registration.
+ * instance registered, except for the status {@code DRAINING}. It is stored under its own key, so it outlives the
+ * registration.
  *
  * @param reason a human-readable reason for the override
  */
