@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.UnaryOperator;
 
 /**
  * Several clients use a recipe at the same time, before, while and after the cluster has no leader. Then it checks that
@@ -27,6 +28,7 @@ import java.util.concurrent.Executors;
 public final class LinearizabilityRun {
     private static final int CLIENTS = 4;
     private static final int ROUNDS_PER_PHASE = 40;
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
 
     private LinearizabilityRun() {}
 
@@ -47,6 +49,17 @@ public final class LinearizabilityRun {
     /** Runs the clients and checks their operations against the model. */
     public static <I, O> void check(Path folder, SequentialModel<?, I, O> model, ClientFactory<I, O> factory)
             throws Exception {
+        check(folder, model, factory, UnaryOperator.identity());
+    }
+
+    /**
+     * Checks a recipe that promises less while a request is lost.
+     *
+     * @param weaken replaces the input of each operation that overlaps an operation which may have lost a request
+     */
+    public static <I, O> void check(
+            Path folder, SequentialModel<?, I, O> model, ClientFactory<I, O> factory, UnaryOperator<I> weaken)
+            throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
         try (LocalCluster cluster = LocalCluster.start(folder, 3)) {
             awaitReady(cluster);
@@ -59,14 +72,38 @@ public final class LinearizabilityRun {
             }
             firstPhase.await();
             LocalServer leader = cluster.leader();
+            long stopping = System.nanoTime();
             leader.stop();
+            long stopped = System.nanoTime();
             parts.get(0).join();
             leader.start();
-            assertLinearizable(
-                    model, parts.stream().flatMap(part -> part.join().stream()).toList());
+            List<RecordedOperation<I, O>> history =
+                    parts.stream().flatMap(part -> part.join().stream()).toList();
+            assertLinearizable(model, weakenNearLosses(history, stopping, stopped, weaken));
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    /** An operation may have lost a request if it ran while the leader stopped, or if it outlasted the call timeout. */
+    private static <I, O> List<RecordedOperation<I, O>> weakenNearLosses(
+            List<RecordedOperation<I, O>> history, long stopping, long stopped, UnaryOperator<I> weaken) {
+        List<RecordedOperation<I, O>> suspects = history.stream()
+                .filter(one -> overlaps(one, stopping, stopped)
+                        || one.returnedAt() - one.invokedAt() >= CALL_TIMEOUT.toNanos())
+                .toList();
+        List<RecordedOperation<I, O>> weakened = new ArrayList<>();
+        for (RecordedOperation<I, O> one : history) {
+            boolean isAffected =
+                    suspects.stream().anyMatch(other -> overlaps(other, one.invokedAt(), one.returnedAt()));
+            I input = isAffected ? weaken.apply(one.input()) : one.input();
+            weakened.add(new RecordedOperation<>(one.client(), input, one.invokedAt(), one.returnedAt(), one.output()));
+        }
+        return weakened;
+    }
+
+    private static boolean overlaps(RecordedOperation<?, ?> operation, long start, long end) {
+        return operation.invokedAt() <= end && operation.returnedAt() >= start;
     }
 
     /** Waits until each member answers: a cold member on a busy machine takes longer than the clients' timeout. */
@@ -103,7 +140,7 @@ public final class LinearizabilityRun {
     private static Client client(LocalCluster cluster) {
         return Client.builder()
                 .endpoints(cluster.members().stream().map(LocalServer::endpoint).toList())
-                .callTimeout(Duration.ofSeconds(1))
+                .callTimeout(CALL_TIMEOUT)
                 .build();
     }
 

@@ -23,9 +23,13 @@ final class QueueLinearizabilityTest {
     private static final String TAKE = "take";
     private static final String ADDED = "added";
 
+    /** While the outcome of a claim is unknown, its item is reserved, and other consumers take later items. */
+    private static final String TAKE_ANY = "take any";
+
     @Test
     void a_queue_is_linearizable_during_leader_changes(@TempDir Path folder) throws Exception {
-        LinearizabilityRun.check(folder, new QueueModel(), QueueOperations::new);
+        LinearizabilityRun.check(
+                folder, new QueueModel(), QueueOperations::new, input -> input.equals(TAKE) ? TAKE_ANY : input);
     }
 
     /** Sequential model of a queue: the input is added, unless it is {@link #TAKE}; the output is the item taken. */
@@ -37,6 +41,10 @@ final class QueueLinearizabilityTest {
 
         @Override
         public List<List<String>> step(List<String> items, String input, String output) {
+            if (input.equals(TAKE_ANY)) {
+                List<String> rest = new ArrayList<>(items);
+                return rest.remove(output) ? List.of(List.copyOf(rest)) : List.of();
+            }
             boolean isPossible =
                     !input.equals(TAKE) || (!items.isEmpty() && items.get(0).equals(output));
             return isPossible ? stepUnknown(items, input) : List.of();
