@@ -100,7 +100,10 @@
 
     <!-- Libraries -->
     <jspecify.version>1.0.1</jspecify.version>
-    <grpc.version>1.86.0</grpc.version>
+    <!-- 1.86 does not work with the Netty 4.1 of Spring Boot 3.5.
+         The generator is older than the runtime, because 1.84 and 1.85 lack generators for some platforms. -->
+    <grpc.version>1.85.1</grpc.version>
+    <grpc.generator.version>1.83.1</grpc.generator.version>
     <protobuf.version>3.25.9</protobuf.version>
     <protobuf.client.version>4.37.1</protobuf.client.version>
     <!-- Newer versions of the plugin need Maven 3.9. -->

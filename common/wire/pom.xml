@@ -74,7 +74,7 @@
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc.version}</version>
+              <version>${grpc.generator.version}</version>
               <!-- Otherwise, every stub would need the annotation javax.annotation.Generated, which is no longer part
                    of the JDK. -->
               <options>@generated=omit</options>
