@@ -50,8 +50,6 @@
     <module>agent</module>
     <module>packaging/test-server</module>
     <module>integrations/shedlock</module>
-    <module>integrations/spring</module>
-    <module>packaging/spring-boot3</module>
     <module>testing/console-tests</module>
     <module>samples</module>
     <module>recovery</module>
@@ -617,6 +615,19 @@
   </build>
 
   <profiles>
+    <!-- The launchers omit these modules. Maven downloads the 150 POMs that they import even if it doesn't build them. -->
+    <profile>
+      <id>spring</id>
+      <activation>
+        <property>
+          <name>!pharos.programsOnly</name>
+        </property>
+      </activation>
+      <modules>
+        <module>integrations/spring</module>
+        <module>packaging/spring-boot3</module>
+      </modules>
+    </profile>
     <!-- mvn -Plong verify: runs the long tests, and the tests with @EveryServer against etcd. -->
     <profile>
       <id>long</id>

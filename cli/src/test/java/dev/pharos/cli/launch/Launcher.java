@@ -47,6 +47,14 @@ final class Launcher {
         return start(script, folder, environment, arguments).await();
     }
 
+    /** Waits for the training run that the first start of a member leaves behind. It holds the lock of the build. */
+    static void awaitTrainingRun(Path tree) throws IOException, InterruptedException {
+        Path lock = tree.resolve("target/build.lock");
+        if (Files.exists(lock)) {
+            run(Path.of("flock"), tree, Map.of(), lock.toString(), "true");
+        }
+    }
+
     static Path program(Path file, String text) throws IOException {
         Files.createDirectories(file.getParent());
         Files.writeString(file, "#!/bin/sh\n" + text);

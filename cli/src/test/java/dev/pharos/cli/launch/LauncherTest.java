@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,6 +30,12 @@ class LauncherTest {
     @BeforeEach
     void needs_a_shell() {
         Prerequisites.program("/bin/sh");
+        Prerequisites.program("flock");
+    }
+
+    @AfterEach
+    void awaitTrainingRun() throws IOException, InterruptedException {
+        Launcher.awaitTrainingRun(folder.resolve("tree"));
     }
 
     private Path distribution() throws IOException {
@@ -197,6 +204,43 @@ class LauncherTest {
                 .isDirectoryContaining("glob:**/pharos-server-1.jar")
                 .as("only the jars of the modules that the launcher asked Maven to build")
                 .isDirectoryNotContaining("glob:**/pharos-cli-1.jar");
+    }
+
+    @Test
+    void a_member_does_not_wait_for_its_training_run() throws IOException, InterruptedException {
+        Path script = Launcher.install(folder.resolve("tree"), "pharos");
+        Map<String, String> environment = maven(BUILDING);
+        Launcher.program(folder.resolve("jdk/bin/java"), """
+                for each; do
+                    case $each in -XX:ArchiveClassesAtExit=*)
+                        timeout 30 sh -c 'until [ -e proceed ]; do sleep 0.1; done'
+                        echo classes >"${each#*=}"
+                    esac
+                    echo "<$each>"
+                done
+                """);
+        for (Started start :
+                List.of(Launcher.start(script, folder, environment), Launcher.start(script, folder, environment))) {
+            assertThat(start.await().out()).contains("ServerMain>").doesNotContain("SharedArchiveFile");
+        }
+
+        Files.createFile(folder.resolve("proceed"));
+        awaitTrainingRun();
+        assertThat(run(script, environment).out()).contains("SharedArchiveFile");
+    }
+
+    @Test
+    void a_training_run_that_was_killed_is_repeated() throws IOException, InterruptedException {
+        Path script = Launcher.install(folder.resolve("tree"), "pharos");
+        Map<String, String> environment = maven(BUILDING);
+        Launcher.program(folder.resolve("jdk/bin/java"), "case $* in *TrainingRun*) kill -9 $PPID; esac\n");
+        run(script, environment);
+        awaitTrainingRun();
+
+        Launcher.java(folder.resolve("jdk"), "17");
+        assertThat(run(script, environment).err()).contains("creating a class archive");
+        awaitTrainingRun();
+        assertThat(run(script, environment).err()).isEmpty();
     }
 
     @Test

@@ -34,7 +34,7 @@ public final class ServerTrainingRun {
      * @param arguments the temporary directory, which the caller deletes
      */
     public static void main(String[] arguments) throws IOException {
-        // The start of the real server waits for the training run.
+        // Other commands wait for the training run.
         CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run)
                 .execute(() -> Runtime.getRuntime().halt(1));
         int clientPort = freePort();
