@@ -29,6 +29,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -163,7 +164,11 @@ class SoakTest {
         long quota = BYTES_PER_SECOND * RETENTION.toSeconds() * 2;
         String flags = "--quota-backend-bytes=%d --auto-compaction-min-retention=%ds --max-wals=1"
                 .formatted(quota, RETENTION.toSeconds());
-        cluster = resources.push(new Cluster(directory, Cluster.Options.plain(Node.CURRENT, directory, flags)));
+        // The heap has a fixed size and is measured separately. Pages that it first uses late would look like a leak.
+        Map<String, String> residentHeap = Map.of("PHAROS_JAVA_OPTS", "-XX:+AlwaysPreTouch");
+        Cluster.Options options =
+                new Cluster.Options(Node.CURRENT, directory, flags, Optional.empty(), name -> residentHeap);
+        cluster = resources.push(new Cluster(directory, options));
         // The first start of a tool creates its class archive, which must not count against a timeout.
         cluster.run("haproxy-template --version");
         cluster.run("pharos version");
