@@ -92,6 +92,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     /** How long the registry is checked for the cause of a failure. */
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final String ID_TAKEN_MESSAGE = "another process has registered this id";
+
     private final Client client;
     private final RegistryAccess access;
     private final String label;
@@ -258,12 +260,15 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     public synchronized String problem() {
         return switch (state()) {
             case NO_PORT, REGISTERED -> published.problem();
-            case PENDING, LOST -> isIdTaken() ? "another process has registered this id" : unconfirmedMessage();
+            case PENDING, LOST -> isIdTaken() ? ID_TAKEN_MESSAGE : unconfirmedMessage();
             case UNCERTAIN -> "the registry at " + access.endpoints() + " does not respond";
-            case REJECTED ->
-                "the registry rejects the registration: " + key.rejection().orElse("the cause has just been resolved");
+            case REJECTED -> rejectedMessage(key.rejection().orElse("the cause has just been resolved"));
             case CLOSED -> "the registration is closed";
         };
+    }
+
+    private static String rejectedMessage(String reason) {
+        return "the registry rejects the registration: " + reason;
     }
 
     private String unconfirmedMessage() {
@@ -300,7 +305,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             return CompletableFuture.completedFuture(new DiscoveryException(Reason.NO_PORT, problem()));
         }
         if (isIdTaken() && key.rejection().isEmpty()) {
-            return CompletableFuture.completedFuture(new DiscoveryException(Reason.ID_TAKEN, problem()));
+            return CompletableFuture.completedFuture(new DiscoveryException(Reason.ID_TAKEN, ID_TAKEN_MESSAGE));
         }
         return access.checkWrite(keyName, CHECK_TIMEOUT)
                 .handle((done, failure) ->
@@ -308,7 +313,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                                 ? known
                                 : new DiscoveryException(
                                         Reason.REGISTRY_UNREACHABLE,
-                                        key.rejection().isPresent() ? problem() : unconfirmedMessage()));
+                                        key.rejection()
+                                                .map(Registration::rejectedMessage)
+                                                .orElseGet(this::unconfirmedMessage)));
     }
 
     /**
@@ -443,11 +450,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             if (closed) {
                 return;
             }
-            published.instance = published.instance.withStatus(InstanceStatus.DRAINING);
-            // Consumers would not acknowledge the status MAINTENANCE, which counts as worse.
-            if (published.health == InstanceStatus.MAINTENANCE) {
-                published.health = InstanceStatus.DRAINING;
-            }
+            published.startDraining();
             write();
             closed = true;
             leaseSubscription.close();
@@ -570,6 +573,14 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             health = status;
             healthReason = reason;
             return true;
+        }
+
+        void startDraining() {
+            instance = instance.withStatus(InstanceStatus.DRAINING);
+            // Consumers would not acknowledge the status MAINTENANCE, which counts as worse.
+            if (health == InstanceStatus.MAINTENANCE) {
+                health = InstanceStatus.DRAINING;
+            }
         }
 
         /** Whether a port is needed, but not known yet. */

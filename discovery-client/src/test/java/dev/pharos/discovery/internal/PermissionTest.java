@@ -83,6 +83,23 @@ final class PermissionTest {
         }
     }
 
+    /** The warning about a failed drain contains this diagnosis. */
+    @Test
+    void a_rejection_is_still_explained_after_the_registration_is_closed() throws InterruptedException {
+        EtcdProcess.requireInstalled();
+        try (EtcdProcess etcd = EtcdProcess.start(folder);
+                DiscoveryClient discovery = DiscoveryClient.connect(etcd.endpoint())) {
+            Duration tooLong = Duration.ofSeconds(9_000_000_001L);
+            Registration registration = discovery.register(RegistrationRequest.of("orders")
+                    .withHost("10.0.0.7")
+                    .withPort("http", 80)
+                    .withTtl(tooLong));
+            Await.until(() -> registration.state() == RegistrationState.REJECTED);
+            registration.close();
+            assertThat(registration.diagnose().join()).hasMessageContaining("too large lease TTL");
+        }
+    }
+
     @Test
     void a_missing_permission_is_reported_with_user_and_keys() throws InterruptedException {
         EtcdProcess.requireInstalled();
