@@ -154,7 +154,10 @@ final class ServiceNameResolver extends NameResolver {
         ServiceSnapshot latest = view.snapshot();
         return latest != known
                 && !latest.available().isEmpty()
-                && latest.find(id).filter(ServiceInstance::isAvailable).isEmpty();
+                && latest.forFilter(options.filter())
+                        .find(id)
+                        .filter(ServiceInstance::isAvailable)
+                        .isEmpty();
     }
 
     @Override
