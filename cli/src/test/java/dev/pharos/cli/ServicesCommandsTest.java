@@ -12,11 +12,16 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -225,6 +230,34 @@ final class ServicesCommandsTest {
                     .isOne();
             client.kv().delete("discovery.followers/orders/hanging");
         }
+    }
+
+    @Test
+    void overrides_stop_the_calls_to_preserved_instances() throws IOException, InterruptedException {
+        try (ServerSocket service = new ServerSocket(0, 1000, InetAddress.getLoopbackAddress());
+                DiscoveryClient consumer = DiscoveryClient.of(client)) {
+            for (String id : List.of("a", "b", "c", "d")) {
+                put(
+                        "lost/instances/" + id,
+                        "{\"host\":\"127.0.0.1\",\"ports\":{\"http\":%d}}".formatted(service.getLocalPort()));
+            }
+            ServiceView view = consumer.service("lost");
+            Await.until(() -> view.snapshot().size() == 4);
+            client.kv().delete(Delete.prefix("discovery/lost/instances/"));
+            Await.until(() -> client.kv().get(Get.prefix("discovery.followers/lost/")).keyValues().stream()
+                    .anyMatch(ack -> ack.value().toUtf8().contains("holding")));
+
+            run("weight", "lost", "a", "0", "--ahead");
+            run("weight", "lost", "b", "7", "--ahead");
+            run("offline", "lost", "c", "--ahead");
+            ProgramResult drain = run("drain", "lost", "d", "--ahead", "--wait", "30s");
+
+            assertThat(view.snapshot().preserved()).containsExactly("b");
+            assertThat(drain.status()).as(drain.err()).isZero();
+        }
+        // The commands of other tests would warn about this consumer.
+        Get acks = Get.prefix("discovery.followers/lost/");
+        Await.until(() -> client.kv().get(acks).count() == 0);
     }
 
     @Test

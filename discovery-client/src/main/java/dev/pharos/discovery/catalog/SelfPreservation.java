@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Self-preservation of one service (Eureka's term): if many instances of a service are lost at the same moment, it
@@ -23,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  *     +--lost--&gt; missing --few in the window--&gt; removed
  *                   |
  *                   +--too many--&gt; preserved --registered again--&gt; registered
- *                                     +--refuses connections--&gt; removed
+ *                                     +--refuses connections, or an operator takes it out--&gt; removed
  *                                     +--the others came back, or the hold time is over--&gt; removed
  * </pre>
  *
@@ -63,7 +64,7 @@ final class SelfPreservation {
     /** The leases of instances that were cut off together expire within this time; 0 if the TTL isn't known. */
     private long spreadNanos;
 
-    /** @param isConfirmed whether it stays removed: it was lost before the losses that may be too many */
+    /** @param isConfirmed whether it stays removed, for example because it was lost before a mass loss */
     private record LostInstance(ServiceInstance instance, long bytes, long lostAtNanos, boolean isConfirmed) {
         LostInstance(ServiceInstance instance, long lostAtNanos) {
             this(instance, DiscoveryJsonCodec.heapBytes(instance), lostAtNanos, false);
@@ -161,6 +162,18 @@ final class SelfPreservation {
     void discard(String id) {
         losses.remove(id);
         snapshot = snapshot.without(id);
+    }
+
+    /**
+     * Stops preserving a lost instance if the condition holds. It still counts among the losses, so that the other
+     * instances stay preserved.
+     */
+    void confirmLossIf(String id, Predicate<ServiceInstance> condition) {
+        LostInstance loss = losses.get(id);
+        if (loss != null && condition.test(loss.instance())) {
+            losses.put(id, loss.confirmed());
+            snapshot = snapshot.without(id);
+        }
     }
 
     /** Removes an instance that refuses connections, unless it was registered again meanwhile. */

@@ -129,6 +129,10 @@ public final class ServiceCatalog implements AutoCloseable {
     @GuardedBy("this")
     private Set<String> truncated = Set.of();
 
+    /** Consumers acknowledge this revision. That of the cache is ahead while an update waits for a thread. */
+    @GuardedBy("this")
+    private long appliedRevision;
+
     @GuardedBy("this")
     private boolean acceptsLosses;
     /** Whether new services are hidden until their other sites are loaded, so that no call goes to a wrong site. */
@@ -140,6 +144,8 @@ public final class ServiceCatalog implements AutoCloseable {
 
     @GuardedBy("this")
     private boolean closed;
+
+    private volatile Runnable unregisteredOverrideListener = () -> {};
 
     private volatile HashPMap<String, ServiceSnapshot> services = HashTreePMap.empty();
 
@@ -255,8 +261,11 @@ public final class ServiceCatalog implements AutoCloseable {
      */
     public synchronized void reportMissing(String service, Collection<ServiceInstance> instances, Duration since) {
         SelfPreservation preservation = preservationOf(service);
-        instances.forEach(instance -> preservation.restoreLoss(instance, System.nanoTime() - since.toNanos()));
-        evaluate(Set.of(service), cache.snapshot().revision());
+        for (ServiceInstance instance : instances) {
+            preservation.restoreLoss(instance, System.nanoTime() - since.toNanos());
+            preservation.confirmLossIf(instance.id(), this::isTakenOut);
+        }
+        evaluate(Set.of(service));
     }
 
     /** Completes when the registry has responded for the first time. Cancel the future if you stop waiting. */
@@ -316,6 +325,16 @@ public final class ServiceCatalog implements AutoCloseable {
         return keySpace.files();
     }
 
+    /** Returns whether an operator has taken a lost instance out of service, so that it must not be kept. */
+    public boolean isTakenOut(ServiceInstance lost) {
+        return keySpace.isTakenOut(lost, cache.snapshot());
+    }
+
+    /** Sets a listener for overrides that can change the result of {@link #isTakenOut} without causing an update. */
+    public void onUnregisteredOverride(Runnable listener) {
+        unregisteredOverrideListener = listener;
+    }
+
     /** Returns the undecoded keys and values of the latest update. */
     public PrefixSnapshot rawSnapshot() {
         return cache.snapshot();
@@ -345,7 +364,8 @@ public final class ServiceCatalog implements AutoCloseable {
                 affected.add(key.get().service());
             }
         }
-        evaluate(affected, update.after().revision());
+        appliedRevision = update.after().revision();
+        evaluate(affected);
     }
 
     @GuardedBy("this")
@@ -365,10 +385,13 @@ public final class ServiceCatalog implements AutoCloseable {
                 Optional<KeyValue> registered = keySpace.find(own, registry);
                 if (registered.isPresent()) {
                     updateInstance(own, keySpace.decodeInstance(own, registered, registry), preservation);
+                } else {
+                    callbacks.execute(unregisteredOverrideListener);
                 }
             }
             case SETTINGS -> preservation.applySettings(keySpace.decodeSettings(key, pair));
         }
+        preservation.confirmLossIf(key.id(), lost -> keySpace.isTakenOut(lost, registry));
     }
 
     @GuardedBy("this")
@@ -385,14 +408,14 @@ public final class ServiceCatalog implements AutoCloseable {
 
     /** Evaluates self-preservation for these services and publishes what changed. */
     @GuardedBy("this")
-    private void evaluate(Set<String> names, long revision) {
+    private void evaluate(Set<String> names) {
         HashPMap<String, ServiceSnapshot> next = services;
         Set<String> changed = new LinkedHashSet<>();
         for (String name : names) {
             SelfPreservation preservation = preservationOf(name);
             preservation.setTruncated(truncated.contains(name));
             preservation.evaluate(System.nanoTime());
-            ServiceSnapshot seen = overlay(name, preservation, revision);
+            ServiceSnapshot seen = overlay(name, preservation);
             if (seen != snapshot(name)) {
                 changed.add(name);
                 next = seen == ServiceSnapshot.EMPTY ? next.minus(name) : next.plus(name, seen);
@@ -426,9 +449,9 @@ public final class ServiceCatalog implements AutoCloseable {
     }
 
     @GuardedBy("this")
-    private ServiceSnapshot overlay(String name, SelfPreservation preservation, long revision) {
+    private ServiceSnapshot overlay(String name, SelfPreservation preservation) {
         boolean isChanged = preservation.snapshot() != snapshot(name).withoutFailover();
-        ServiceSnapshot stored = isChanged ? preservation.setRevision(revision) : preservation.snapshot();
+        ServiceSnapshot stored = isChanged ? preservation.setRevision(appliedRevision) : preservation.snapshot();
         ServiceSnapshot seen = closed ? snapshot(name) : sites.apply(name, stored);
         if (seen == stored) {
             servicesWithSites.remove(name);
@@ -453,7 +476,7 @@ public final class ServiceCatalog implements AutoCloseable {
     }
 
     synchronized void evaluateSites() {
-        evaluate(Set.copyOf(servicesWithSites), cache.snapshot().revision());
+        evaluate(Set.copyOf(servicesWithSites));
     }
 
     /** Evaluates a service again in a second. To be called by the overlay. */
@@ -479,7 +502,7 @@ public final class ServiceCatalog implements AutoCloseable {
     private synchronized void onCopyChanged(CatalogUpdate update) {
         Set<String> names = new HashSet<>(update.changed());
         names.retainAll(servicesWithSites);
-        evaluate(names, cache.snapshot().revision());
+        evaluate(names);
     }
 
     /**
@@ -529,7 +552,7 @@ public final class ServiceCatalog implements AutoCloseable {
             }
         }
         refusing.clear();
-        evaluate(names, cache.snapshot().revision());
+        evaluate(names);
     }
 
     /** Evaluates again after a while, since no event marks the end of self-preservation. */
@@ -538,7 +561,7 @@ public final class ServiceCatalog implements AutoCloseable {
         Set<String> names = new HashSet<>(servicesWithLosses);
         names.addAll(dueServices);
         dueServices.clear();
-        evaluate(names, cache.snapshot().revision());
+        evaluate(names);
     }
 
     AvailabilityDiagnosis diagnosis(String service) {

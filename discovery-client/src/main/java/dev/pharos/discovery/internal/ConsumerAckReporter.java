@@ -123,10 +123,15 @@ public final class ConsumerAckReporter implements AutoCloseable {
         });
     }
 
-    /** Acknowledges a change if it concerns a draining instance, or if self-preservation has started or ended. */
+    /**
+     * Acknowledges a change if it concerns a draining instance, if it removes a preserved one, or if self-preservation
+     * has started or ended.
+     */
     public void onChange(String prefix, ServiceSnapshot before, ServiceSnapshot after) {
         if (after.draining().stream().anyMatch(id -> wasWritten(id, before, after))
-                || before.preserved().isEmpty() != after.preserved().isEmpty()) {
+                || removesPreserved(before, after)
+                || removesPreserved(before.withoutFailover(), after.withoutFailover())
+                || isPreserving(before) != isPreserving(after)) {
             execute(() -> {
                 ConsumerAck ack = ackOf(after);
                 ConsumerAck previous = acks.replace(prefix, ack);
@@ -143,11 +148,22 @@ public final class ConsumerAckReporter implements AutoCloseable {
     /** Each write yields a new object, which is equal to the previous one if an override hides the difference. */
     @SuppressWarnings("ReferenceEquality") // The writer waits for an acknowledgement in that case too.
     private static boolean wasWritten(String id, ServiceSnapshot before, ServiceSnapshot after) {
-        return before.find(id).orElse(null) != after.find(id).orElse(null);
+        return before.withoutFailover().find(id).orElse(null)
+                != after.withoutFailover().find(id).orElse(null);
     }
 
     private static ConsumerAck ackOf(ServiceSnapshot snapshot) {
-        return ConsumerAck.of(snapshot.revision(), !snapshot.preserved().isEmpty());
+        return ConsumerAck.of(snapshot.revision(), isPreserving(snapshot));
+    }
+
+    /** Failover can hide preserved instances that callers with a filter still use. */
+    private static boolean isPreserving(ServiceSnapshot snapshot) {
+        return !snapshot.preserved().isEmpty()
+                || !snapshot.withoutFailover().preserved().isEmpty();
+    }
+
+    private static boolean removesPreserved(ServiceSnapshot before, ServiceSnapshot after) {
+        return before.preserved().stream().anyMatch(id -> after.find(id).isEmpty());
     }
 
     public void remove(String prefix) {

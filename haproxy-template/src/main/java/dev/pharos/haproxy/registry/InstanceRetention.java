@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Retains the lost instances of one service, so that it doesn't become empty by accident.
@@ -65,6 +66,11 @@ final class InstanceRetention {
             }
         }
         return kept == now ? now : kept.with(settings);
+    }
+
+    /** Forgets those instances that are missing from the snapshot and satisfy the condition. */
+    void forgetMissing(ServiceSnapshot now, Predicate<ServiceInstance> condition) {
+        known.values().removeIf(one -> now.find(one.instance().id()).isEmpty() && condition.test(one.instance()));
     }
 
     private void recordInstances(ServiceSnapshot now, long nanos) {

@@ -87,6 +87,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         long cachedAt = openedAt - catalog.age().toNanos();
         catalog.cachedServices().forEach((name, snapshot) -> retentionOf(name).retain(snapshot, cachedAt));
         catalog.addListener(update -> whenChanged.run());
+        catalog.onUnregisteredOverride(whenChanged);
         // A registry without services causes no update events.
         detach(catalog.ready().thenRun(whenChanged));
     }
@@ -179,8 +180,9 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         names.addAll(retentions.keySet());
         for (String name : names) {
             InstanceRetention retention = retentionOf(name);
-            ServiceSnapshot snapshot =
-                    retention.retain(forTarget(found.getOrDefault(name, ServiceSnapshot.EMPTY)), System.nanoTime());
+            ServiceSnapshot current = forTarget(found.getOrDefault(name, ServiceSnapshot.EMPTY));
+            retention.forgetMissing(current, catalog::isTakenOut);
+            ServiceSnapshot snapshot = retention.retain(current, System.nanoTime());
             if (!snapshot.isEmpty()) {
                 services.put(name, StandbyInstances.addTo(snapshot));
             } else if (retention.isBlank()) {

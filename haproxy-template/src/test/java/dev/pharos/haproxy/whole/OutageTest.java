@@ -125,7 +125,7 @@ final class OutageTest {
     }
 
     @Test
-    void a_service_that_the_registry_has_lost_is_retained_across_restarts() throws Exception {
+    void a_service_that_the_registry_has_lost_is_retained_across_restarts_until_it_is_taken_out() throws Exception {
         traffic.close();
         try (Client client = Client.connect(endpoints().split(","))) {
             offer(client, "alone", A);
@@ -147,6 +147,14 @@ final class OutageTest {
             process = startGenerator();
             offer(client, "alone", B);
             process.awaitServers("alone", Set.of("b"));
+
+            deleteService(client, "alone");
+            client.kv().put("discovery/both/overrides/a", "{status:maintenance}");
+            process.awaitServers("both", Set.of("b"));
+            client.kv().put("discovery/both/overrides/b", "{status:maintenance}");
+            process.awaitServers("both", Set.of("HTTP/1.1 404 Not Found"));
+            client.kv().put("discovery/alone/overrides/b", "{status:maintenance}");
+            process.awaitServers("alone", Set.of("HTTP/1.1 404 Not Found"));
         }
     }
 
