@@ -2,6 +2,7 @@ package dev.pharos.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import dev.pharos.server.chaos.FaultSchedule.Kind;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.await.Pause;
@@ -16,12 +17,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Lets etcd's robustness validation judge a cluster under faults. The traffic, the model and the reader of the WAL are
@@ -49,23 +52,35 @@ class EtcdRobustnessTest {
     private static final int FAULT_MILLIS = 3_000;
     private static final int WRITES_BETWEEN_FAULTS = 100;
 
-    private final long seed = Campaigns.seed(1);
+    private static final long SEED = Campaigns.seed(1);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
+    /**
+     * A failed deletion or lease request can take effect at any later time, so each one can double the search. etcd's
+     * traffic contains such requests, and therefore gets a new cluster and history after every three faults.
+     */
+    static Stream<Arguments> histories() {
+        List<Kind> faults = new ArrayList<>(FAULTS);
+        Collections.shuffle(faults, new Random(SEED));
+        return Stream.concat(
+                Lists.partition(faults, 3).stream().map(some -> Arguments.of("etcd", some)),
+                Stream.of(Arguments.of("kubernetes", faults)));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"etcd", "kubernetes"})
-    void etcds_validation_accepts_the_history(String traffic) throws Exception {
+    @MethodSource("histories")
+    void etcds_validation_accepts_the_history(String traffic, List<Kind> faults) throws Exception {
         Path output = directory.resolve("judge.log");
         try (CrashableDisk disk = CrashableDisk.mount(directory.resolve("disk"));
                 ProxiedCluster cluster =
-                        new ProxiedCluster(disk.path(), new SplittableRandom(seed), ServerSettings::withFakeClock)) {
+                        new ProxiedCluster(disk.path(), new SplittableRandom(SEED), ServerSettings::withFakeClock)) {
             cluster.found(3);
             Process judge = startJudge(traffic, cluster, output);
             try {
                 awaitPhase(judge, output, "running");
-                injectFaults(cluster, disk);
+                injectFaults(faults, cluster, disk);
                 nextPhase(judge);
                 awaitPhase(judge, output, "drained");
                 cluster.members().forEach(ProxiedMember::terminate);
@@ -74,7 +89,7 @@ class EtcdRobustnessTest {
                 List<String> lines = Files.readAllLines(output);
                 System.out.println(traffic + " traffic: " + lines.get(lines.size() - 1));
                 assertThat(status)
-                        .as("with -Dpharos.seed=%d; see %s", seed, output)
+                        .as("with -Dpharos.seed=%d; see %s", SEED, output)
                         .isZero();
             } finally {
                 judge.destroyForcibly();
@@ -104,12 +119,10 @@ class EtcdRobustnessTest {
         judge.getOutputStream().flush();
     }
 
-    private void injectFaults(ProxiedCluster cluster, CrashableDisk disk) throws IOException {
+    private static void injectFaults(List<Kind> faults, ProxiedCluster cluster, CrashableDisk disk) throws IOException {
         FaultFactory factory = new FaultFactory(cluster, new ClientErrorCounts(), System.out::println);
-        SplittableRandom random = new SplittableRandom(seed);
-        List<Kind> kinds = new ArrayList<>(FAULTS);
-        Collections.shuffle(kinds, new Random(seed));
-        for (Kind kind : kinds) {
+        SplittableRandom random = new SplittableRandom(SEED);
+        for (Kind kind : faults) {
             awaitWrites(cluster);
             Fault fault = factory.of(kind, random);
             fault.begin();
