@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.Subscription;
@@ -17,6 +18,7 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.nio.file.Path;
@@ -165,6 +167,9 @@ final class SiteFailoverTest {
         awaitShares(view, 0L, 100L);
         assertThat(view.snapshot().withoutFailover().preserved()).hasSize(3);
         assertThat(view.snapshot().instances()).extracting(ServiceInstance::id).containsExactly("a1@a");
+        // Callers with a filter can still use the lost instances, so a drain must wait for this consumer.
+        Await.until(() -> client.kv().get(Get.prefix("discovery.followers/orders/")).keyValues().stream()
+                .anyMatch(ack -> ack.value().toUtf8().endsWith("holding")));
 
         Subscription unused =
                 view.addListener((before, after) -> local.add(percents(after).get(0)));

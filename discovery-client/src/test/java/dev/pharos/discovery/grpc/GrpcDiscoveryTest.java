@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.Delete;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.LoadGenerator;
@@ -108,8 +109,8 @@ final class GrpcDiscoveryTest {
         Await.until(() -> TestGrpcServer.ask(channel).equals(name));
     }
 
-    @Test
-    void a_named_site_gets_calls_until_its_link_is_dropped() throws IOException {
+    /** Writes the keys of a link to the site "far", which has one instance. */
+    private SiteKeys linkFarSite() throws IOException {
         SiteKeys site = new SiteKeys("far");
         var confirmed = Optional.of(new SiteLink.Confirmation(Instant.now(), 7, Duration.ZERO));
         client.kv()
@@ -121,6 +122,13 @@ final class GrpcDiscoveryTest {
                 .put(
                         site.reportKey("discovery/"),
                         new SiteLink.Report("box", "", Duration.ofMinutes(1), confirmed, "", "").encode());
+        resources.push(() -> client.kv().delete(Delete.prefix(SiteKeys.LINKS)));
+        return site;
+    }
+
+    @Test
+    void a_named_site_gets_calls_until_its_link_is_dropped() throws IOException {
+        SiteKeys site = linkFarSite();
         ManagedChannel channel = channel(GrpcDiscovery.channel(discovery, service + ".service.far.pharos"));
         assertThat(TestGrpcServer.ask(channel)).isEqualTo("far");
         assertThat(channel.authority()).isEqualTo(service);
@@ -188,6 +196,29 @@ final class GrpcDiscoveryTest {
         assertThatThrownBy(() -> TestGrpcServer.ask(channel, impatient, "")).hasMessageContaining("DEADLINE_EXCEEDED");
         slowLookup.complete(null);
         assertThat(TestGrpcServer.ask(channel)).isEqualTo("staying");
+    }
+
+    @Test
+    void filtered_calls_continue_during_a_failover_while_the_name_resolver_is_busy() throws Exception {
+        client.kv().put(linkFarSite().freshKey("discovery/"), "");
+        client.kv()
+                .put(
+                        "discovery/" + service + "/instances/own",
+                        "{host:'127.0.0.1',ports:{admin:" + serve("own").port() + "}}");
+        ExecutorService lookups = Executors.newSingleThreadExecutor();
+        resources.push(lookups::shutdownNow);
+        ManagedChannel channel = channel(
+                GrpcDiscovery.channel(discovery, service + "?port=admin").offloadExecutor(lookups));
+        awaitAnswerFrom("own", channel);
+        CompletableFuture<Void> slowLookup = new CompletableFuture<>();
+        resources.push(() -> slowLookup.complete(null));
+        lookups.execute(slowLookup::join);
+
+        client.kv().put("discovery/" + service + "/settings", "{home:'far','return-time':'0s'}");
+        Await.until(() ->
+                discovery.service(service).snapshot().find("own").orElseThrow().weight() == 0);
+
+        assertThat(TestGrpcServer.ask(channel)).isEqualTo("own");
     }
 
     @Test
