@@ -215,7 +215,9 @@ final class ServicesCommandsTest {
             assertThat(runSuccessfully("drain", "orders", "a", "--wait", "60s")).contains("draining");
             runSuccessfully("weight", "orders", "a", "7");
             runSuccessfully("drain", "orders", "a", "--wait", "60s", "--reason", "again", "--ahead");
-            runSuccessfully("drain", "orders", "not-started", "--wait", "60s", "--ahead");
+            ProgramResult ahead = run("drain", "orders", "not-started", "--wait", "60s", "--ahead");
+            assertThat(ahead.status()).isZero();
+            assertThat(ahead.err()).contains("did not wait");
             client.kv().put("discovery.followers/orders/hanging", "1");
             assertThat(run("drain", "orders", "b", "--wait", "1ms").err()).isEqualTo("""
                             no instance of orders is available now

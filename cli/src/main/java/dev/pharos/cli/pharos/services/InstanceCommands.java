@@ -86,6 +86,8 @@ final class InstanceCommands {
             Duration wait = status.equals(DRAINING) ? command.arguments().duration(WAIT.name()) : Duration.ZERO;
             if (!wait.isZero() && mayBeCalled(context, service, before)) {
                 awaitConsumers(context, service, revision, wait);
+            } else if (!wait.isZero()) {
+                context.warn("did not wait for the consumers, because " + id + " is not registered");
             }
         }
     }
