@@ -116,21 +116,23 @@ final class CatalogKeySpace {
 
     /** Returns the instance's own registration, with the operator's override on top. */
     Optional<ServiceInstance> decodeInstance(ParsedKey key, Optional<KeyValue> pair, PrefixSnapshot registry) {
-        return decode(key, pair, value -> codec.decode(key, value))
-                .map(instance -> withOverride(key, instance, registry));
-    }
-
-    /** Returns whether an override stops the calls to an instance that was available. */
-    boolean isTakenOut(ServiceInstance lost, PrefixSnapshot registry) {
-        ParsedKey key = new ParsedKey(lost.service(), KeyType.INSTANCE, lost.id());
-        return !withOverride(key, lost, registry).isAvailable();
-    }
-
-    private ServiceInstance withOverride(ParsedKey key, ServiceInstance instance, PrefixSnapshot registry) {
         ParsedKey override = new ParsedKey(key.service(), KeyType.OVERRIDE, key.id());
-        return decode(override, find(override, registry), DiscoveryJsonCodec::decodeOverride)
-                .map(found -> found.applyTo(instance))
-                .orElse(instance);
+        return decode(key, pair, value -> codec.decode(key, value))
+                .map(instance -> decode(override, find(override, registry), DiscoveryJsonCodec::decodeOverride)
+                        .map(found -> found.applyTo(instance))
+                        .orElse(instance));
+    }
+
+    /** Returns whether an override stops the calls to an instance. Does not report a malformed override. */
+    boolean isTakenOut(ServiceInstance lost, PrefixSnapshot registry) {
+        try {
+            return find(new ParsedKey(lost.service(), KeyType.OVERRIDE, lost.id()), registry)
+                    .map(pair -> DiscoveryJsonCodec.decodeOverride(pair.value()))
+                    .filter(override -> !override.applyTo(lost).isAvailable())
+                    .isPresent();
+        } catch (MalformedValueException | IllegalArgumentException malformed) {
+            return false;
+        }
     }
 
     ServiceSettings decodeSettings(ParsedKey key, Optional<KeyValue> pair) {

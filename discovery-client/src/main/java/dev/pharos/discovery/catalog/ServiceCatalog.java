@@ -49,6 +49,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashPMap;
@@ -129,9 +130,9 @@ public final class ServiceCatalog implements AutoCloseable {
     @GuardedBy("this")
     private Set<String> truncated = Set.of();
 
-    /** Consumers acknowledge this revision. That of the cache is ahead while an update waits for a thread. */
+    /** Consumers acknowledge the revision of these keys. The cache is ahead while an update waits for a thread. */
     @GuardedBy("this")
-    private long appliedRevision;
+    private PrefixSnapshot applied;
 
     @GuardedBy("this")
     private boolean acceptsLosses;
@@ -163,6 +164,7 @@ public final class ServiceCatalog implements AutoCloseable {
         synchronized (this) {
             this.sites = overlay.apply(this);
             InitialState state = cache.addListenerAndGetState(this::apply);
+            this.applied = state.inherited().before();
             apply(state.inherited());
             this.cachedServices = services;
             this.awaitsSites = true;
@@ -263,7 +265,7 @@ public final class ServiceCatalog implements AutoCloseable {
         SelfPreservation preservation = preservationOf(service);
         for (ServiceInstance instance : instances) {
             preservation.restoreLoss(instance, System.nanoTime() - since.toNanos());
-            preservation.confirmLossIf(instance.id(), this::isTakenOut);
+            preservation.confirmLossIf(instance.id(), state().isTakenOut());
         }
         evaluate(Set.of(service));
     }
@@ -325,12 +327,13 @@ public final class ServiceCatalog implements AutoCloseable {
         return keySpace.files();
     }
 
-    /** Returns whether an operator has taken a lost instance out of service, so that it must not be kept. */
-    public boolean isTakenOut(ServiceInstance lost) {
-        return keySpace.isTakenOut(lost, cache.snapshot());
+    /** Returns the services together with the overrides of the same revision. */
+    public synchronized State state() {
+        PrefixSnapshot registry = applied;
+        return new State(registry.revision(), services, lost -> keySpace.isTakenOut(lost, registry));
     }
 
-    /** Sets a listener for overrides that can change the result of {@link #isTakenOut} without causing an update. */
+    /** Sets a listener for overrides that can change {@link State#isTakenOut} without causing an update. */
     public void onUnregisteredOverride(Runnable listener) {
         unregisteredOverrideListener = listener;
     }
@@ -364,7 +367,7 @@ public final class ServiceCatalog implements AutoCloseable {
                 affected.add(key.get().service());
             }
         }
-        appliedRevision = update.after().revision();
+        applied = update.after();
         evaluate(affected);
     }
 
@@ -451,7 +454,7 @@ public final class ServiceCatalog implements AutoCloseable {
     @GuardedBy("this")
     private ServiceSnapshot overlay(String name, SelfPreservation preservation) {
         boolean isChanged = preservation.snapshot() != snapshot(name).withoutFailover();
-        ServiceSnapshot stored = isChanged ? preservation.setRevision(appliedRevision) : preservation.snapshot();
+        ServiceSnapshot stored = isChanged ? preservation.setRevision(applied.revision()) : preservation.snapshot();
         ServiceSnapshot seen = closed ? snapshot(name) : sites.apply(name, stored);
         if (seen == stored) {
             servicesWithSites.remove(name);
@@ -691,4 +694,11 @@ public final class ServiceCatalog implements AutoCloseable {
             }
         }
     }
+
+    /**
+     * The catalog at one revision.
+     *
+     * @param isTakenOut whether an operator has taken a lost instance out of service, so that it must not be kept
+     */
+    public record State(long revision, Map<String, ServiceSnapshot> services, Predicate<ServiceInstance> isTakenOut) {}
 }

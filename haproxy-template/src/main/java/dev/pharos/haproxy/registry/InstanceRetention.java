@@ -1,5 +1,6 @@
 package dev.pharos.haproxy.registry;
 
+import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.InstanceStatus;
@@ -12,7 +13,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Predicate;
 
 /**
  * Retains the lost instances of one service, so that it doesn't become empty by accident.
@@ -34,6 +34,7 @@ final class InstanceRetention {
     private final RetentionOptions options;
     private final Account memory;
     private long lostBytes;
+    private long takenOutRevision;
     private final Map<String, KnownInstance> known = new LinkedHashMap<>();
     private ServiceSettings settings = ServiceSettings.EMPTY;
 
@@ -68,9 +69,17 @@ final class InstanceRetention {
         return kept == now ? now : kept.with(settings);
     }
 
-    /** Forgets those instances that are missing from the snapshot and satisfy the condition. */
-    void forgetMissing(ServiceSnapshot now, Predicate<ServiceInstance> condition) {
-        known.values().removeIf(one -> now.find(one.instance().id()).isEmpty() && condition.test(one.instance()));
+    /**
+     * Forgets the lost instances that an operator has taken out. Returns the snapshot with a revision that includes
+     * those overrides, because a drain waits until the proxy has acknowledged its revision.
+     */
+    ServiceSnapshot forgetTakenOut(ServiceSnapshot now, ServiceCatalog.State catalog) {
+        boolean isChanged = known.values()
+                .removeIf(one ->
+                        isLost(now, one.instance().id()) && catalog.isTakenOut().test(one.instance()));
+        // The registry's revision can go back when it is restored.
+        takenOutRevision = isChanged ? catalog.revision() : Math.min(takenOutRevision, catalog.revision());
+        return now.revision() < takenOutRevision ? now.withRevision(takenOutRevision) : now;
     }
 
     private void recordInstances(ServiceSnapshot now, long nanos) {

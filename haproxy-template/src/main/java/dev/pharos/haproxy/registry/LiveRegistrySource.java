@@ -174,15 +174,15 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
 
     @Override
     public RegistrySnapshot snapshot() {
-        Map<String, ServiceSnapshot> found = catalog.services();
+        ServiceCatalog.State state = catalog.state();
+        Map<String, ServiceSnapshot> found = state.services();
         SortedMap<String, ServiceSnapshot> services = new TreeMap<>();
         TreeSet<String> names = new TreeSet<>(found.keySet());
         names.addAll(retentions.keySet());
         for (String name : names) {
             InstanceRetention retention = retentionOf(name);
             ServiceSnapshot current = forTarget(found.getOrDefault(name, ServiceSnapshot.EMPTY));
-            retention.forgetMissing(current, catalog::isTakenOut);
-            ServiceSnapshot snapshot = retention.retain(current, System.nanoTime());
+            ServiceSnapshot snapshot = retention.retain(retention.forgetTakenOut(current, state), System.nanoTime());
             if (!snapshot.isEmpty()) {
                 services.put(name, StandbyInstances.addTo(snapshot));
             } else if (retention.isBlank()) {

@@ -4,11 +4,13 @@ import static dev.pharos.haproxy.TestSnapshots.instance;
 import static dev.pharos.haproxy.TestSnapshots.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.haproxy.TestSnapshots;
 import dev.pharos.wire.internal.FairBudget;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class InstanceRetentionTest {
@@ -50,6 +52,24 @@ final class InstanceRetentionTest {
                 1);
         assertThat(retention.retain(ServiceSnapshot.EMPTY, 2).isEmpty()).isTrue();
         assertThat(retention.isBlank()).isTrue();
+    }
+
+    @Test
+    void the_revision_includes_an_override_that_only_affects_a_retained_instance() {
+        retention.retain(both, 0);
+
+        ServiceSnapshot kept = retainWithOverrideOfA(50);
+
+        assertThat(kept.preserved()).containsExactly("b");
+        assertThat(kept.revision()).isEqualTo(50);
+        assertThat(retainWithOverrideOfA(60).revision()).isEqualTo(50);
+        assertThat(retainWithOverrideOfA(7).revision()).as("after a restore").isEqualTo(7);
+    }
+
+    private ServiceSnapshot retainWithOverrideOfA(long revision) {
+        var catalog =
+                new ServiceCatalog.State(revision, Map.of(), lost -> lost.id().equals("a"));
+        return retention.retain(retention.forgetTakenOut(ServiceSnapshot.EMPTY, catalog), 1);
     }
 
     @Test

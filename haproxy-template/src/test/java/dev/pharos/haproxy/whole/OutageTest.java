@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Get;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
@@ -21,11 +23,13 @@ import dev.pharos.haproxy.runtime.HaproxyWorker;
 import dev.pharos.haproxy.runtime.Reloader;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -156,6 +160,36 @@ final class OutageTest {
             client.kv().put("discovery/alone/overrides/b", "{status:maintenance}");
             process.awaitServers("alone", Set.of("HTTP/1.1 404 Not Found"));
         }
+    }
+
+    @Test
+    void overrides_remove_retained_instances_and_a_drain_is_acknowledged() throws Exception {
+        try (Client client = Client.connect(endpoints().split(","))) {
+            client.kv().put("discovery/pair/settings", "{minimum:2}");
+            offer(client, "pair", A);
+            offer(client, "pair", B);
+            process.awaitServers("pair", Set.of("a", "b"));
+
+            client.kv().delete("discovery/pair/instances/a");
+            awaitAck(client, "pair", ack -> ack.holding() == 1);
+            long drain = client.kv()
+                    .put("discovery/pair/overrides/a", "{status:draining}")
+                    .revision();
+            awaitAck(client, "pair", ack -> ack.revision() >= drain);
+            process.awaitServers("pair", Set.of("b"));
+
+            client.kv().put("discovery/pair/instances/b", "{host:'127.0.0.1',ports:{http:1},status:failing}");
+            awaitAck(client, "pair", ack -> ack.holding() == 1);
+            client.kv().put("discovery/pair/overrides/b", "{weight:0}");
+            awaitAck(client, "pair", ack -> ack.holding() == 0);
+        }
+    }
+
+    private static void awaitAck(Client client, String service, Predicate<ConsumerAck> condition) {
+        Get acks = Get.prefix(DiscoveryKeys.defaults().consumerAckPrefix(service));
+        Await.until(() -> client.kv().get(acks).keyValues().stream()
+                .map(pair -> ConsumerAck.parse(pair.value().toUtf8()))
+                .anyMatch(condition));
     }
 
     /** Writes an instance without a program that would register it again. */
