@@ -34,6 +34,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Timeout(300)
 final class IncidentsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int QUOTA = 64 << 20;
 
     @TempDir
     private Path folder;
@@ -67,7 +69,7 @@ final class IncidentsTest {
     @BeforeEach
     void start() throws Exception {
         RealPrometheus.requireInstalled();
-        site = new OperatedCluster(folder.resolve("data"), 3, "--quota-backend-bytes=" + (64 << 20)).withUsers();
+        site = new OperatedCluster(folder.resolve("data"), 3, "--quota-backend-bytes=" + QUOTA).withUsers();
         site.addUser("orders", "locks/");
         site.addUser("reports", "jobs/");
         prometheus = new RealPrometheus(
@@ -150,11 +152,19 @@ final class IncidentsTest {
     void a_client_floods_one_prefix() throws Exception {
         Client reports = site.connect("reports", 2);
         Queue<Throwable> rejections = new ConcurrentLinkedQueue<>();
-        var unused = repeat(20, rejections, () -> reports.kv().put("jobs/state", "v".repeat(40_000)));
+        String value = "v".repeat(40_000);
+        Semaphore attempts = new Semaphore(0);
+        var unused = repeat(20, rejections, () -> {
+            attempts.release();
+            reports.kv().put("jobs/state", value);
+        });
 
         JsonObject problem = awaitProblem("PharosStoreFilling", "store-filling");
         assertThat(problem.get("cause").getAsString()).contains("user reports", "prefix jobs/state");
-        Await.until("the reserve refuses it, without any quota", () -> !rejections.isEmpty());
+        attempts.acquire(QUOTA / value.length());
+        assertThat(rejections)
+                .as("rejections without any quota")
+                .anySatisfy(error -> assertThat(error).hasMessageContaining("reserved for other clients"));
         awaitProblem("PharosStoreNearlyFull", "quota-nearly-full");
         obey(problem, "pharos quota set user reports --bytes-per-second");
         Client root = site.connect("root", 1);
