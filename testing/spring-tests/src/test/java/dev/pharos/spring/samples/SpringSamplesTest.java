@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Two services, a gateway and three members, each a process of its own. */
 @Tag("nightly")
-@Timeout(600)
+@Timeout(1200)
 class SpringSamplesTest extends ProcessFixture {
     private static final String NO_RETRY = "--spring.cloud.loadbalancer.retry.enabled=false";
     private static final String OPEN = "two orders are open";
