@@ -86,15 +86,12 @@ public final class TestServerProcess implements MemberProcess {
         for (int start = 1; ; start++) {
             TestServerProcess server = launch(setting);
             try {
-                if (server.becomesReady()) {
-                    return server;
-                }
+                server.awaitReady();
+                return server;
+            } catch (Frozen | AssertionError failure) {
                 server.close();
-                throw new AssertionError("the server did not start: " + server.describe());
-            } catch (Frozen frozen) {
-                server.close();
-                if (start == STARTS || !DiskFaults.canReach(setting)) {
-                    throw frozen;
+                if (!(failure instanceof Frozen) || start == STARTS || !DiskFaults.canReach(setting)) {
+                    throw failure;
                 }
             }
         }
