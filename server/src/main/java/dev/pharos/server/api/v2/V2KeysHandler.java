@@ -82,8 +82,9 @@ final class V2KeysHandler implements V2Api.Handler {
     }
 
     private void write(V2Call call, V2KeyRequest request, int bodyBytes) {
+        long bytes = (long) bodyBytes + rewrittenBytes(request);
         Account account = memory.open(call.tenant());
-        if (!account.tryCharge(2L * bodyBytes + call.exchange().headBytes())) {
+        if (!account.tryCharge(2 * bytes + call.exchange().headBytes())) {
             throw new RequestRejectedException(
                     EtcdError.TOO_MANY_REQUESTS,
                     "the pending writes of " + call.tenant() + " have used up its share of the member's memory");
@@ -99,6 +100,17 @@ final class V2KeysHandler implements V2Api.Handler {
             setIndexes(call, event.index());
             call.respond(event.isCreation() ? 201 : 200, event.json());
         });
+    }
+
+    /** A refresh is a short request, but costs the apply thread as much as a write of the key's current value. */
+    private int rewrittenBytes(V2KeyRequest request) {
+        return request.fields().getRefresh()
+                ? operations
+                        .store()
+                        .find(request.path())
+                        .map(node -> node.value().size())
+                        .orElse(0)
+                : 0;
     }
 
     /** Runs on the apply thread, which all writes wait for, so it leaves the JSON of nodes to other threads. */

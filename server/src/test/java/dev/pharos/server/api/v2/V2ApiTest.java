@@ -3,6 +3,7 @@ package dev.pharos.server.api.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.server.api.v2.V2Client.Events;
 import dev.pharos.server.api.v2.V2Client.Reply;
 import dev.pharos.server.blackbox.MemoryFolder;
@@ -15,17 +16,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** What the comparison with etcd doesn't cover: the documentation, limits, restarts, and our own differences. */
 @Timeout(120)
+@Isolated("a failpoint stops every disk of this JVM")
 class V2ApiTest {
 
     @TempDir(factory = MemoryFolder.class)
@@ -158,6 +166,24 @@ class V2ApiTest {
         String defragment = cluster.clientUrl() + "/v3/maintenance/defragment?";
         new V2Client(v2.http(), defragment, "").call("POST", "", "{}").ok();
         Await.until("space", () -> v2.put("/keys/k", "value=v").status() == 201);
+    }
+
+    @Test
+    void pending_refreshes_count_with_the_size_of_the_values_that_they_rewrite() throws Exception {
+        V2Client v2 = start(1);
+        v2.put("/keys/big", "value=" + "v".repeat(1_400_000)).ok();
+        Callable<String> refresh = () -> v2.put("/keys/big?noValueOnSuccess=true", "refresh=true&ttl=600")
+                .body();
+        ExecutorService threads = Executors.newCachedThreadPool();
+        CompletableFuture<Void> diskResumes = new CompletableFuture<>();
+        Failpoint.WAL_BEFORE_SYNC.enable(diskResumes::join);
+        try {
+            assertThat(threads.invokeAny(Collections.nCopies(100, refresh))).contains("the pending writes of");
+        } finally {
+            Failpoint.WAL_BEFORE_SYNC.disable();
+            diskResumes.complete(null);
+            threads.shutdownNow();
+        }
     }
 
     @Test
