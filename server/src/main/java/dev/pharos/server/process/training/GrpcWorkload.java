@@ -30,6 +30,7 @@ import dev.pharos.wire.proto.pharospb.CallBatch;
 import dev.pharos.wire.proto.pharospb.CallsGrpc;
 import dev.pharos.wire.proto.pharospb.TurnRequest;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
+import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.AbstractStub;
@@ -40,31 +41,38 @@ import java.util.concurrent.TimeUnit;
 /** Makes the gRPC calls that most clients use. If one fails, gRPC's exception is thrown. */
 final class GrpcWorkload {
     private static final int ROUNDS = 1500;
+
+    /** The rounds only improve the compiler's profile, so a slow disk or processor gets fewer of them. */
+    private static final long MAX_SECONDS_OF_ROUNDS = 10;
+
     private static final long TIMEOUT_SECONDS = 60;
     private static final ByteString KEY = ByteString.copyFromUtf8("training");
 
     private final ManagedChannel channel;
-    private final KVGrpc.KVBlockingStub keys;
 
     GrpcWorkload(ManagedChannel channel) {
         this.channel = channel;
-        this.keys = withDeadline(KVGrpc.newBlockingStub(channel)).withWaitForReady();
     }
 
     void run() {
-        long revision = keys.put(put("first")).getHeader().getRevision();
+        long revision = keys().put(put("first")).getHeader().getRevision();
         useWatch();
         useLeases();
         handOverLock();
-        for (int i = 0; i < ROUNDS; i++) {
-            revision = keys.put(put("value " + i)).getHeader().getRevision();
-            keys.range(RangeRequest.newBuilder().setKey(KEY).build());
+        Deadline endOfRounds = Deadline.after(MAX_SECONDS_OF_ROUNDS, TimeUnit.SECONDS);
+        for (int i = 0; i < ROUNDS && !endOfRounds.isExpired(); i++) {
+            revision = keys().put(put("value " + i)).getHeader().getRevision();
+            keys().range(RangeRequest.newBuilder().setKey(KEY).build());
         }
-        keys.txn(transaction());
-        keys.compact(CompactionRequest.newBuilder().setRevision(revision).build());
-        keys.deleteRange(DeleteRangeRequest.newBuilder().setKey(KEY).build());
+        keys().txn(transaction());
+        keys().compact(CompactionRequest.newBuilder().setRevision(revision).build());
+        keys().deleteRange(DeleteRangeRequest.newBuilder().setKey(KEY).build());
         withDeadline(ClusterGrpc.newBlockingStub(channel)).memberList(MemberListRequest.getDefaultInstance());
         withDeadline(MaintenanceGrpc.newBlockingStub(channel)).status(StatusRequest.getDefaultInstance());
+    }
+
+    private KVGrpc.KVBlockingStub keys() {
+        return withDeadline(KVGrpc.newBlockingStub(channel)).withWaitForReady();
     }
 
     private static <S extends AbstractStub<S>> S withDeadline(S stub) {
@@ -111,7 +119,7 @@ final class GrpcWorkload {
         LeaseGrpc.LeaseBlockingStub leases = withDeadline(LeaseGrpc.newBlockingStub(channel));
         long id = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build())
                 .getID();
-        keys.put(put("leased").toBuilder().setLease(id).build());
+        keys().put(put("leased").toBuilder().setLease(id).build());
         FirstResponse<LeaseKeepAliveResponse> responses = new FirstResponse<>();
         StreamObserver<LeaseKeepAliveRequest> requests =
                 withDeadline(LeaseGrpc.newStub(channel)).leaseKeepAlive(responses);
@@ -127,7 +135,7 @@ final class GrpcWorkload {
     private void handOverLock() {
         ByteString holder = KEY.concat(ByteString.copyFromUtf8("/holder"));
         ByteString waiter = KEY.concat(ByteString.copyFromUtf8("/waiter"));
-        keys.put(PutRequest.newBuilder().setKey(holder).build());
+        keys().put(PutRequest.newBuilder().setKey(holder).build());
         TxnRequest.Builder entry = TxnRequest.newBuilder();
         entry.addSuccessBuilder()
                 .getRequestRangeBuilder()
@@ -138,7 +146,7 @@ final class GrpcWorkload {
         TurnRequest turn = TurnRequest.newBuilder()
                 .setName(KEY)
                 .setKey(waiter)
-                .setCreateRevision(keys.txn(entry.build()).getHeader().getRevision())
+                .setCreateRevision(keys().txn(entry.build()).getHeader().getRevision())
                 .build();
         FirstResponse<AnswerBatch> responses = new FirstResponse<>();
         StreamObserver<CallBatch> calls =
