@@ -120,6 +120,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     private Subscription leaseSubscription = () -> {};
 
     @GuardedBy("this")
+    private boolean hadLease;
+
+    @GuardedBy("this")
     private boolean wasRegistered;
 
     @GuardedBy("this")
@@ -404,6 +407,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         @Override
         public void onLeaseGranted(KeepAliveLease lease) {
             synchronized (Registration.this) {
+                hadLease = true;
                 if (!closed) {
                     leaseSubscription = lease.addListener(state -> notifyListeners());
                 }
@@ -454,9 +458,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             write();
             closed = true;
             leaseSubscription.close();
-            // With a lease, the instance may be visible before the write is confirmed. A lost one may be preserved by
-            // consumers.
-            boolean mayBeVisible = wasRegistered || session.state() == LeaseState.HELD;
+            // A write may have taken effect without a response, and consumers may preserve the instance after its lease
+            // has expired. The session knows of a new lease before the listener does.
+            boolean mayBeVisible = hadLease || session.state() != LeaseState.LOST;
             needsDraining = mayBeVisible && key.state() != PersistentKeyState.OWNED_BY_OTHER;
         }
         monitor.ifPresent(HealthMonitor::close);

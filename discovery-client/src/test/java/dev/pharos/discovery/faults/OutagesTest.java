@@ -7,6 +7,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.SnapshotWaiter;
+import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
@@ -154,6 +155,30 @@ final class OutagesTest {
             proxy.heal();
             CompletableFuture.allOf(leaving).join();
             SnapshotWaiter.awaitSnapshot(others, snapshot -> snapshot.size() == 0);
+        }
+    }
+
+    @Test
+    void an_instance_that_stops_is_not_preserved_though_its_registration_was_never_confirmed() {
+        DiscoveryOptions preservesAll = DiscoveryOptions.defaults()
+                .withSelfPreservation(new SelfPreservationOptions(0, 0, Duration.ofHours(1), Duration.ofHours(1)));
+        try (DiscoveryClient consumer = DiscoveryClient.of(client, preservesAll);
+                FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
+                Client distantClient = Client.connect(proxy.endpoint());
+                DiscoveryClient distant = DiscoveryClient.of(distantClient, DiscoveryOptions.defaults())) {
+            ServiceView others = consumer.service(SERVICE);
+            others.ready().join();
+            proxy.dropResponsesAfter("10.0.0.1");
+            Registration registration = register(distant, "a");
+            SnapshotWaiter.awaitAvailable(others, Set.of("a"));
+            proxy.block();
+            SnapshotWaiter.awaitSnapshot(
+                    others, snapshot -> snapshot.preserved().contains("a"));
+            CompletableFuture<Void> leaving = CompletableFuture.runAsync(registration::close);
+            whenState(RegistrationState.CLOSED, registration).join();
+            proxy.heal();
+            leaving.join();
+            Await.until(() -> others.snapshot().size() == 0);
         }
     }
 
