@@ -80,8 +80,9 @@ public final class FrozenApi {
                         Stream.ofNullable(type.getGenericSuperclass()), Stream.of(type.getGenericInterfaces()))
                 .filter(supertype -> supertype != Object.class)
                 .map(supertype -> "extends " + supertype.getTypeName());
+        // Only JDK 23 and later name the modifiers "sealed" and "non-sealed" here.
         String declaration =
-                type.toGenericString().replace(" " + type.getName(), "").replaceFirst("^public ", "");
+                type.toGenericString().replace(" " + type.getName(), "").replaceAll("^public |(non-)?sealed ", "");
         // A further abstract method would break the classes that implement the type.
         String required = Stream.of(type.getMethods())
                 .filter(method -> Modifier.isAbstract(method.getModifiers()) && method.getDefaultValue() == null)
