@@ -344,9 +344,7 @@ public final class PersistentKey implements AutoCloseable {
         if (isOwn) {
             tracker.recordWrite(usedLease.id(), result.revision());
         }
-        if (state == PersistentKeyState.CLOSED
-                || usedLease != lease
-                || !tracker.isNewerThanForeignWrites(result.revision())) {
+        if (state == PersistentKeyState.CLOSED || usedLease != lease || tracker.isOutdated(result.revision())) {
             return;
         }
         if (!isOwn) {
@@ -553,9 +551,9 @@ public final class PersistentKey implements AutoCloseable {
             overwrittenAt = 0;
         }
 
-        /** Whether no later deletion, or write by another client, is known. */
-        boolean isNewerThanForeignWrites(long revision) {
-            return revision > overwrittenAt;
+        /** Whether a deletion, or a write by another client, is known that a response at this revision lacks. */
+        boolean isOutdated(long revision) {
+            return revision < overwrittenAt;
         }
 
         /** Records a deletion, or a write by another client. Returns whether it came after the last confirmed write. */

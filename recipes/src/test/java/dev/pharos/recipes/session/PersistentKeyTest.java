@@ -172,6 +172,17 @@ final class PersistentKeyTest extends OwnServerTestBase {
     }
 
     @Test
+    void an_update_finds_the_other_owner_though_nothing_was_written_since() {
+        try (PersistentKey key = PersistentKey.start(session, "a", "1")) {
+            key.whenPresent().join();
+            client.kv().put("a", "theirs");
+            Await.until(() -> key.state() == PersistentKeyState.OWNED_BY_OTHER);
+            key.update("2");
+            Await.until(() -> key.state() == PersistentKeyState.OWNED_BY_OTHER);
+        }
+    }
+
+    @Test
     void a_key_of_another_owner_is_not_overwritten() throws InterruptedException {
         client.kv().put("a", "theirs");
         try (PersistentKey key = PersistentKey.start(session, "a", "mine")) {
