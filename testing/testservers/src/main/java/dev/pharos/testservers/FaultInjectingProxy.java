@@ -127,12 +127,12 @@ public final class FaultInjectingProxy implements AutoCloseable {
         }
         sockets.add(client);
         sockets.add(upstream);
-        PacketLoss connectionLoss = currentLoss();
-        start(() -> forward(client, upstream, connectionLoss::forwardsRequest));
-        start(() -> forward(upstream, client, connectionLoss::forwardsResponse));
         if (isBlocked()) {
             close(client);
         }
+        PacketLoss connectionLoss = currentLoss();
+        start(() -> forward(client, upstream, connectionLoss::forwardsRequest));
+        start(() -> forward(upstream, client, connectionLoss::forwardsResponse));
     }
 
     /** Checked after a connection has been added to the set, so that {@link #block} can't miss it. */
