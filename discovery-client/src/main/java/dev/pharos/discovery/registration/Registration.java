@@ -116,6 +116,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     /** Completes when the port is known, or none is needed. */
     private final CompletableFuture<Void> portKnown = new CompletableFuture<>();
 
+    /** Completes if {@link #close} finds another process in the registry, so that there is nothing to drain. */
+    private final CompletableFuture<Void> idTakenAfterClose = new CompletableFuture<>();
+
     @GuardedBy("this")
     private Subscription leaseSubscription = () -> {};
 
@@ -387,6 +390,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 wasRegistered = true;
             } else if (state == PersistentKeyState.OWNED_BY_OTHER) {
                 isRegistered = false;
+                if (closed && isIdTaken()) {
+                    idTakenAfterClose.complete(null);
+                }
             }
         }
         notifyListeners();
@@ -454,14 +460,15 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             if (closed) {
                 return;
             }
+            // The id may belong to a successor by now.
+            key.cancelTakeOver();
             published.startDraining();
             write();
             closed = true;
             leaseSubscription.close();
             // A write may have taken effect without a response, and consumers may preserve the instance after its lease
             // has expired. The session knows of a new lease before the listener does.
-            boolean mayBeVisible = hadLease || session.state() != LeaseState.LOST;
-            needsDraining = mayBeVisible && key.state() != PersistentKeyState.OWNED_BY_OTHER;
+            needsDraining = hadLease || session.state() != LeaseState.LOST;
         }
         monitor.ifPresent(HealthMonitor::close);
         notifyListeners();
@@ -479,20 +486,28 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      */
     private void drain(DrainMode mode) {
         CompletableFuture<Long> written = key.whenPresent();
-        if (key.rejection().isEmpty()) {
-            Futures.awaitCompletion(written, DRAIN_WRITE_TIMEOUT.minus(CHECK_TIMEOUT));
-        }
+        CompletableFuture<?> answered = CompletableFuture.anyOf(written, idTakenAfterClose)
+                .completeOnTimeout(null, DRAIN_WRITE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        awaitUnlessRejected(answered, DRAIN_WRITE_TIMEOUT.minus(CHECK_TIMEOUT));
         String cause =
                 written.isDone() ? "its session has ended" : diagnose().join().getMessage();
+        // The diagnosis ends early if the registry has just become reachable.
+        awaitUnlessRejected(answered, CHECK_TIMEOUT);
         if (written.isDone() && !written.isCompletedExceptionally()) {
             new ConsumerAckWaiter(written.join(), mode).await();
-        } else {
+        } else if (!idTakenAfterClose.isDone()) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "{0} is stopping without a drain and may receive calls until its lease expires,"
                             + " because its status could not be written: {1}",
                     label,
                     cause);
+        }
+    }
+
+    private void awaitUnlessRejected(CompletableFuture<?> answered, Duration timeout) {
+        if (key.rejection().isEmpty()) {
+            Futures.awaitCompletion(answered, timeout);
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Put;
+import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.SnapshotWaiter;
@@ -19,6 +20,8 @@ import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.disk.DirectoryTrees;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,27 +51,44 @@ final class OutagesTest {
     private Client client;
     private DiscoveryClient discovery;
 
+    /** The port of all instances. Consumers do not preserve an instance that refuses connections. */
+    private ServerSocket listening;
+
     @BeforeEach
-    void start() throws InterruptedException {
+    void start() throws IOException, InterruptedException {
+        listening = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
         cluster = LocalCluster.start(folder.resolve("server"));
         client = Client.connect(cluster.endpoint());
         discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
     }
 
     @AfterEach
-    void stop() {
+    void stop() throws IOException {
         discovery.close();
         client.close();
         cluster.close();
+        listening.close();
     }
 
-    private static Registration register(DiscoveryClient discovery, String id) {
-        return discovery.register(RegistrationRequest.of(SERVICE)
+    private RegistrationRequest request(String id) {
+        return RegistrationRequest.of(SERVICE)
                 .withId(id)
-                .withHost("10.0.0.1")
-                .withPort("http", 80)
-                .withTtl(Duration.ofSeconds(2))
-                .withDrainTimeout(Duration.ZERO));
+                .withHost("127.0.0.1")
+                .withPort("http", listening.getLocalPort())
+                .withTtl(Duration.ofSeconds(5))
+                .withDrainTimeout(Duration.ZERO);
+    }
+
+    private Registration register(DiscoveryClient discovery, String id) {
+        return discovery.register(request(id).withTtl(Duration.ofSeconds(2)));
+    }
+
+    /** Starts to close the registration while it is cut off, and lets it finish with a connection. */
+    private static void closeAndHeal(Registration registration, FaultInjectingProxy proxy) {
+        CompletableFuture<Void> leaving = CompletableFuture.runAsync(registration::close);
+        whenState(RegistrationState.CLOSED, registration).join();
+        proxy.heal();
+        leaving.join();
     }
 
     private static CompletableFuture<Void> whenState(RegistrationState expected, Registration registration) {
@@ -113,7 +133,7 @@ final class OutagesTest {
         client.kv()
                 .put(Put.of(
                                 "discovery/" + service + "/instances/" + id,
-                                "{\"host\":\"10.0.0.1\",\"ports\":{\"http\":80}}")
+                                "{\"host\":\"127.0.0.1\",\"ports\":{\"http\":" + listening.getLocalPort() + "}}")
                         .withLease(client.leases().grant(ttl)));
     }
 
@@ -168,17 +188,32 @@ final class OutagesTest {
                 DiscoveryClient distant = DiscoveryClient.of(distantClient, DiscoveryOptions.defaults())) {
             ServiceView others = consumer.service(SERVICE);
             others.ready().join();
-            proxy.dropResponsesAfter("10.0.0.1");
-            Registration registration = register(distant, "a");
+            proxy.dropResponsesAfter("ports");
+            Registration registration = distant.register(request("a"));
             SnapshotWaiter.awaitAvailable(others, Set.of("a"));
             proxy.block();
             SnapshotWaiter.awaitSnapshot(
                     others, snapshot -> snapshot.preserved().contains("a"));
-            CompletableFuture<Void> leaving = CompletableFuture.runAsync(registration::close);
-            whenState(RegistrationState.CLOSED, registration).join();
-            proxy.heal();
-            leaving.join();
+            closeAndHeal(registration, proxy);
             Await.until(() -> others.snapshot().size() == 0);
+        }
+    }
+
+    @Test
+    void an_instance_that_stops_does_not_repeat_an_unconfirmed_takeover() {
+        String key = "discovery/orders/instances/a";
+        try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
+                Client distantClient = Client.connect(proxy.endpoint());
+                DiscoveryClient distant = DiscoveryClient.of(distantClient, DiscoveryOptions.defaults())) {
+            proxy.dropResponsesAfter("ports");
+            Registration former = distant.register(request("a").withTakeOver());
+            Await.until(() -> client.kv().get(key).isPresent());
+            proxy.block();
+            Await.until(() -> client.kv().get(key).isEmpty());
+            put(SERVICE, "a", Duration.ofHours(1));
+            KeyValue successor = client.kv().get(key).orElseThrow();
+            closeAndHeal(former, proxy);
+            assertThat(client.kv().get(key)).contains(successor);
         }
     }
 

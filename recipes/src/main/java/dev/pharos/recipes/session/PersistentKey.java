@@ -172,6 +172,16 @@ public final class PersistentKey implements AutoCloseable {
                 session, new OwnWriteTracker(key, takesOver), value, List.of(WriteFence.SHARED_PREFIX, fencePrefix));
     }
 
+    /**
+     * Makes further writes respect another owner, even if the takeover has not been confirmed.
+     *
+     * @hidden
+     */
+    @Internal
+    public synchronized void cancelTakeOver() {
+        tracker.takesOver = false;
+    }
+
     public void update(String newValue) {
         update(Bytes.fromUtf8(newValue));
     }
@@ -474,7 +484,7 @@ public final class PersistentKey implements AutoCloseable {
         private final Set<Long> leases = new TreeSet<>();
 
         /** Whether the first write overwrites the value of another owner. */
-        private final boolean takesOver;
+        private boolean takesOver;
 
         /** The revision of the last confirmed write; 0 before. */
         private long writtenAt;
