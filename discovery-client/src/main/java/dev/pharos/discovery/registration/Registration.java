@@ -495,7 +495,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         awaitUnlessRejected(answered, CHECK_TIMEOUT);
         if (written.isDone() && !written.isCompletedExceptionally()) {
             new ConsumerAckWaiter(written.join(), mode).await();
-        } else if (!idTakenAfterClose.isDone()) {
+        } else if (!idTakenAfterClose.isDone() && !isIdTaken()) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "{0} is stopping without a drain and may receive calls until its lease expires,"

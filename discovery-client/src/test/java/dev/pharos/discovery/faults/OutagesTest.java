@@ -10,6 +10,7 @@ import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.SnapshotWaiter;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.catalog.ServiceView;
+import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
@@ -206,10 +207,10 @@ final class OutagesTest {
                 Client distantClient = Client.connect(proxy.endpoint());
                 DiscoveryClient distant = DiscoveryClient.of(distantClient, DiscoveryOptions.defaults())) {
             proxy.dropResponsesAfter("ports");
-            Registration former = distant.register(request("a").withTakeOver());
+            Registration former = distant.register(request("a").withTakeOver().withTtl(Duration.ofMinutes(1)));
             Await.until(() -> client.kv().get(key).isPresent());
             proxy.block();
-            Await.until(() -> client.kv().get(key).isEmpty());
+            assertThat(former.diagnose().join().reason()).isEqualTo(DiscoveryException.Reason.REGISTRY_UNREACHABLE);
             put(SERVICE, "a", Duration.ofHours(1));
             KeyValue successor = client.kv().get(key).orElseThrow();
             closeAndHeal(former, proxy);

@@ -173,7 +173,8 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /**
-     * Makes further writes respect another owner, even if the takeover has not been confirmed.
+     * Makes further writes respect another owner, even if the takeover has not been confirmed. A request that has
+     * already been passed to the client is not affected.
      *
      * @hidden
      */
@@ -418,7 +419,11 @@ public final class PersistentKey implements AutoCloseable {
             boolean isNewest =
                     isOwn && event.keyValue().value().equals(value) && state != PersistentKeyState.OWNED_BY_OTHER;
             if (!isNewest && tracker.recordForeignWrite(event.keyValue().modRevision())) {
-                rewrite(event.isPut() && !isOwn ? PersistentKeyState.OWNED_BY_OTHER : PersistentKeyState.PENDING);
+                // The event may be older than a write in flight, whose response will show the owner.
+                rewrite(
+                        event.isPut() && !isOwn && !writing
+                                ? PersistentKeyState.OWNED_BY_OTHER
+                                : PersistentKeyState.PENDING);
             }
         }
     }
@@ -483,8 +488,8 @@ public final class PersistentKey implements AutoCloseable {
          */
         private final Set<Long> leases = new TreeSet<>();
 
-        /** Whether the first write overwrites the value of another owner. */
-        private boolean takesOver;
+        /** Whether the next write overwrites the value of another owner. The fence reads it on any thread. */
+        private volatile boolean takesOver;
 
         /** The revision of the last confirmed write; 0 before. */
         private long writtenAt;
@@ -508,11 +513,10 @@ public final class PersistentKey implements AutoCloseable {
         Function<Compare[], Txn> put(Bytes value, long lease) {
             leases.add(lease);
             Put put = Put.of(key, value).withLease(lease);
-            if (takesOver && writtenAt == 0) {
-                return fence -> Txn.of(put);
-            }
             List<Long> own = List.copyOf(leases);
-            return fence -> Txn.when(Compare.absent(key)).then(put).otherwise(ifBoundTo(own, fence, put));
+            return fence -> takesOver
+                    ? Txn.of(put)
+                    : Txn.when(Compare.absent(key)).then(put).otherwise(ifBoundTo(own, fence, put));
         }
 
         /** Deletes the key if this process owns it. */
@@ -546,6 +550,7 @@ public final class PersistentKey implements AutoCloseable {
 
         /** Records a confirmed write. */
         void recordWrite(long lease, long revision) {
+            takesOver = false;
             writtenAt = revision;
             writtenWith = lease;
             leases.removeIf(earlier -> earlier != lease);
@@ -555,7 +560,7 @@ public final class PersistentKey implements AutoCloseable {
             return !leases.isEmpty();
         }
 
-        /** Called when the store's revisions have gone back. A key that was taken over isn't taken over again. */
+        /** Called when the store's revisions have gone back. */
         void forgetRevisions() {
             writtenAt = Math.min(writtenAt, 1);
             overwrittenAt = 0;
