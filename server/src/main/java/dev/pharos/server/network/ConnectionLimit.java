@@ -9,8 +9,10 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
+import io.netty.util.UncheckedBooleanSupplier;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
@@ -94,9 +96,39 @@ public final class ConnectionLimit {
         ChannelFactory<? extends ServerChannel> factory = new ReflectiveChannelFactory<>(type);
         return () -> {
             ServerChannel serverChannel = factory.newChannel();
+            serverChannel.config().setRecvByteBufAllocator(new BatchedAccepts());
             serverChannel.pipeline().addLast(new AcceptHandler(onAccepted));
             return serverChannel;
         };
+    }
+
+    /**
+     * Accepts several connections in each iteration of the event loop. Netty's epoll transport stops after the first
+     * one, so on a busy member a new client would wait for one iteration for each connection ahead of it.
+     */
+    private static final class BatchedAccepts extends DefaultMaxMessagesRecvByteBufAllocator {
+        private static final int CONNECTIONS_PER_ITERATION = 16;
+
+        BatchedAccepts() {
+            super(CONNECTIONS_PER_ITERATION);
+        }
+
+        @Override
+        public ExtendedHandle newHandle() {
+            return new MaxMessageHandle() {
+                @Override
+                public int guess() {
+                    return 1;
+                }
+
+                @Override
+                public boolean continueReading(UncheckedBooleanSupplier hasMoreData) {
+                    // The superclass continues only if bytes were read, and the NIO transport counts none here.
+                    lastBytesRead(1);
+                    return super.continueReading(UncheckedBooleanSupplier.TRUE_SUPPLIER);
+                }
+            };
+        }
     }
 
     /** Handles accepted connections before they are registered with an event loop. */

@@ -8,6 +8,8 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,6 +57,30 @@ class ConnectionLimitTest {
             }
         } finally {
             both.stop(Duration.ZERO);
+            http.stop(Duration.ZERO);
+            loops.close();
+        }
+    }
+
+    @Test
+    void waiting_connections_are_accepted_in_one_iteration_of_a_busy_event_loop() throws Exception {
+        EventLoops loops = EventLoops.start(1, "limit-test");
+        CompletableFuture<Integer> inFirstIteration = new CompletableFuture<>();
+        ConnectionLimit counting = new ConnectionLimit(0, 0, ConnectionLimit.WhenFull.REJECT, () -> {
+            rejected.incrementAndGet();
+            loops.runAfterIteration(() -> inFirstIteration.complete(rejected.get()));
+        });
+        ListenerGroup http = listen(ListenerProtocols.httpOnly(EchoPathHandler::install), loops, counting);
+        try {
+            Callable<Void> connect = () -> {
+                for (int i = 0; i < 10; i++) {
+                    new Socket(InetAddress.getLoopbackAddress(), http.port()).close();
+                }
+                return null;
+            };
+            loops.group().submit(connect).get();
+            assertThat(inFirstIteration.get()).isGreaterThan(1);
+        } finally {
             http.stop(Duration.ZERO);
             loops.close();
         }
