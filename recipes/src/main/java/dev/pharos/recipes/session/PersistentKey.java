@@ -416,6 +416,10 @@ public final class PersistentKey implements AutoCloseable {
         for (WatchEvent event : batch.events()) {
             watchedRevision = event.keyValue().modRevision();
             boolean isOwn = event.isPut() && tracker.isOwnLease(event.keyValue().lease());
+            if (isOwn) {
+                // The takeover has happened, even if its response is lost.
+                cancelTakeOver();
+            }
             boolean isNewest =
                     isOwn && event.keyValue().value().equals(value) && state != PersistentKeyState.OWNED_BY_OTHER;
             if (!isNewest && tracker.recordForeignWrite(event.keyValue().modRevision())) {
