@@ -46,6 +46,8 @@ final class RecoveryJudge implements AutoCloseable {
         for (int number = 0; number < 3; number++) {
             clients.add(connect.get());
         }
+        // The first call of a cold JVM, with its TLS handshake, can exceed the default timeout.
+        clients.get(0).kv().withTimeout(Duration.ofSeconds(30)).get(WATCHED);
         clients.get(0).watch(WatchOptions.prefix(WATCHED).withInitialState(), this::onEvents);
         for (Client client : clients.subList(1, 3)) {
             contenders.add(new Thread(() -> contend(client), "contender"));

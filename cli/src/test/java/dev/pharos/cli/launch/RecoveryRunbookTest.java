@@ -7,6 +7,7 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Kv;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.testkit.selection.Campaigns;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +39,7 @@ class RecoveryRunbookTest {
     @TempDir
     private Path folder;
 
+    private final ResourceStack resources = new ResourceStack();
     private ClusterShell shell;
     private RecoveryJudge judge;
     private Kv kv;
@@ -46,9 +48,9 @@ class RecoveryRunbookTest {
 
     @BeforeEach
     void start() throws Exception {
-        shell = ClusterShell.in(folder);
+        shell = resources.push(ClusterShell.in(folder));
         run("bin/pharos cluster start --secure -- --bcrypt-cost=4");
-        judge = new RecoveryJudge(shell::connect, Duration.ofSeconds(LOCK_TTL_SECONDS));
+        judge = resources.push(new RecoveryJudge(shell::connect, Duration.ofSeconds(LOCK_TTL_SECONDS)));
         kv = judge.client().kv().withTimeout(Duration.ofSeconds(30));
         run("mkdir services.d && echo 'port: 9001' >services.d/orders.yaml");
         shell.background(
@@ -57,16 +59,13 @@ class RecoveryRunbookTest {
                         + " --services-dir services.d"
                         + " --http-addr 127.0.0.1:"
                         + agentPort + " --dns-addr 127.0.0.1:" + dnsPort);
-        run("curl -sf --retry 30 --retry-connrefused --retry-delay 1 localhost:" + agentPort
+        run("curl -sf --retry 60 --retry-connrefused --retry-delay 1 localhost:" + agentPort
                 + "/health || { cat agent/log; false; }");
     }
 
     @AfterEach
-    void stop() {
-        if (shell != null) {
-            judge.close();
-            shell.close();
-        }
+    void stop() throws Exception {
+        resources.close();
     }
 
     /** Runs commands, and answers their questions with yes. */
