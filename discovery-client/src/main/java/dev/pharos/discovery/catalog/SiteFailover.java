@@ -1,7 +1,5 @@
 package dev.pharos.discovery.catalog;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.pharos.discovery.catalog.ServiceCatalog.SiteOverlay;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.FailoverPolicy;
@@ -68,11 +66,13 @@ final class SiteFailover implements SiteOverlay {
             recoveries.remove(service);
             return local;
         }
+        // Checked first, because a site that finishes loading after it was read would seem to have no capacity.
+        List<String> loaded = policy.order().stream().filter(this::isLoaded).toList();
         List<Site> sites = policy.order().stream()
                 .map(name ->
                         name.equals(SiteShare.LOCAL) ? siteOf(name, Optional.empty(), local) : remote(name, service))
                 .toList();
-        Map<String, Recovery> now = recover(service, sites, policy.returnTime());
+        Map<String, Recovery> now = recover(service, sites, loaded, policy.returnTime());
         Division division = FailoverPolicy.divide(
                 sites,
                 site -> now.containsKey(site.name()) ? now.get(site.name()).regained() : site.preferredCapacity());
@@ -96,19 +96,30 @@ final class SiteFailover implements SiteOverlay {
     }
 
     private Site remote(String name, String service) {
+        Optional<SiteLink> link = linkOf(name);
+        return siteOf(
+                name,
+                link,
+                copyOf(name, link).map(copy -> copy.snapshot(service)).orElse(ServiceSnapshot.EMPTY));
+    }
+
+    private PrefixCache links() {
         if (links == null) {
             links = catalog.openLinks(SiteKeys.LINKS);
         }
-        Optional<SiteLink> link = ImportedSite.linkOf(links, new SiteKeys(name), registryPrefix);
-        if (link.filter(SiteLink::isUsable).isEmpty()) {
-            return siteOf(name, link, ServiceSnapshot.EMPTY);
-        }
-        return siteOf(
-                name, link, copies.computeIfAbsent(name, catalog::openCopy).snapshot(service));
+        return links;
+    }
+
+    private Optional<SiteLink> linkOf(String site) {
+        return ImportedSite.linkOf(links(), new SiteKeys(site), registryPrefix);
+    }
+
+    private Optional<ServiceCatalog> copyOf(String site, Optional<SiteLink> link) {
+        return link.filter(SiteLink::isUsable).map(usable -> copies.computeIfAbsent(site, catalog::openCopy));
     }
 
     /** A site that is still loading has no recovery state, so a starting application does not ramp it up slowly. */
-    private Map<String, Recovery> recover(String service, List<Site> sites, Duration returnTime) {
+    private Map<String, Recovery> recover(String service, List<Site> sites, List<String> loaded, Duration returnTime) {
         Map<String, Recovery> before = recoveries.getOrDefault(service, Map.of());
         Map<String, Recovery> after = new HashMap<>();
         long now = System.nanoTime();
@@ -117,7 +128,7 @@ final class SiteFailover implements SiteOverlay {
             double capacity = site.preferredCapacity();
             if (previous != null) {
                 after.put(site.name(), previous.next(capacity, now, returnTime));
-            } else if (isLoaded(site.name())) {
+            } else if (loaded.contains(site.name())) {
                 after.put(site.name(), new Recovery(capacity, capacity, now));
             }
         }
@@ -129,10 +140,12 @@ final class SiteFailover implements SiteOverlay {
     }
 
     private boolean isLoaded(String site) {
-        ServiceCatalog copy = copies.get(site);
         return site.equals(SiteShare.LOCAL)
                 ? catalog.hasRegistryResponded()
-                : requireNonNull(links).isReady() && (copy == null || copy.isReady());
+                : links().isReady()
+                        && copyOf(site, linkOf(site))
+                                .map(ServiceCatalog::isReady)
+                                .orElse(true);
     }
 
     /** Sites without a share are left out, except that local instances stay listed, with the weight 0. */
