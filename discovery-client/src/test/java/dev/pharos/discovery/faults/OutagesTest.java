@@ -84,12 +84,16 @@ final class OutagesTest {
         return discovery.register(request(id).withTtl(Duration.ofSeconds(2)));
     }
 
-    /** Starts to close the registration while it is cut off, and lets it finish with a connection. */
-    private static void closeAndHeal(Registration registration, FaultInjectingProxy proxy) {
-        CompletableFuture<Void> leaving = CompletableFuture.runAsync(registration::close);
-        whenState(RegistrationState.CLOSED, registration).join();
+    /** Starts to close the registrations while they are cut off, and lets them finish with a connection. */
+    private static void closeAndHeal(List<Registration> registrations, FaultInjectingProxy proxy) {
+        CompletableFuture<?>[] leaving = registrations.stream()
+                .map(registration -> CompletableFuture.runAsync(registration::close))
+                .toArray(CompletableFuture<?>[]::new);
+        for (Registration registration : registrations) {
+            whenState(RegistrationState.CLOSED, registration).join();
+        }
         proxy.heal();
-        leaving.join();
+        CompletableFuture.allOf(leaving).join();
     }
 
     private static CompletableFuture<Void> whenState(RegistrationState expected, Registration registration) {
@@ -167,14 +171,7 @@ final class OutagesTest {
             proxy.block();
             SnapshotWaiter.awaitSnapshot(
                     others, snapshot -> snapshot.preserved().equals(BOTH));
-            CompletableFuture<?>[] leaving = both.stream()
-                    .map(registration -> CompletableFuture.runAsync(registration::close))
-                    .toArray(CompletableFuture<?>[]::new);
-            for (Registration registration : both) {
-                whenState(RegistrationState.CLOSED, registration).join();
-            }
-            proxy.heal();
-            CompletableFuture.allOf(leaving).join();
+            closeAndHeal(both, proxy);
             SnapshotWaiter.awaitSnapshot(others, snapshot -> snapshot.size() == 0);
         }
     }
@@ -195,7 +192,7 @@ final class OutagesTest {
             proxy.block();
             SnapshotWaiter.awaitSnapshot(
                     others, snapshot -> snapshot.preserved().contains("a"));
-            closeAndHeal(registration, proxy);
+            closeAndHeal(List.of(registration), proxy);
             Await.until(() -> others.snapshot().size() == 0);
         }
     }
@@ -213,7 +210,7 @@ final class OutagesTest {
             assertThat(former.diagnose().join().reason()).isEqualTo(DiscoveryException.Reason.REGISTRY_UNREACHABLE);
             put(SERVICE, "a", Duration.ofHours(1));
             KeyValue successor = client.kv().get(key).orElseThrow();
-            closeAndHeal(former, proxy);
+            closeAndHeal(List.of(former), proxy);
             assertThat(client.kv().get(key)).contains(successor);
         }
     }
