@@ -165,6 +165,11 @@ public final class Backend implements RowReader, AutoCloseable {
         return !database.counter().isEmpty();
     }
 
+    /** Returns how much of the block cache is in use. The backend must be open. */
+    long cachedBytes() throws RocksDBException {
+        return database.rocks().getLongProperty("rocksdb.block-cache-usage");
+    }
+
     /** Returns about how much space the rows from one key up to another take, in files and in memory. */
     public long approximateBytes(ColumnFamily family, byte[] from, byte[] end) {
         database.counter().acquire();

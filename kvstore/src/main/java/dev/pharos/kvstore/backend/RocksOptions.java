@@ -3,6 +3,7 @@ package dev.pharos.kvstore.backend;
 import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -33,6 +34,9 @@ final class RocksOptions implements AutoCloseable {
 
     /** After each range deletion, the next read sorts all unflushed range deletions. */
     private static final int MAX_RANGE_DELETIONS = 2000;
+
+    /** By default, the blocks of deleted files stay in the cache, so that even a small store fills it over time. */
+    private static final String UNCACHE_ALL_BLOCKS = "10000";
 
     private final Deque<RocksObject> resources = new ArrayDeque<>();
     private final Cache cache;
@@ -100,7 +104,10 @@ final class RocksOptions implements AutoCloseable {
     }
 
     private static ColumnFamilyOptions familyOptions(BlockBasedTableConfig table, long writeBufferBytes) {
-        return new ColumnFamilyOptions()
+        // The Java API has no setter for this option.
+        Properties named = new Properties();
+        named.setProperty("uncache_aggressiveness", UNCACHE_ALL_BLOCKS);
+        return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(named)
                 .setTableFormatConfig(table)
                 .setWriteBufferSize(writeBufferBytes)
                 .setMaxWriteBufferNumber(WRITE_BUFFERS)

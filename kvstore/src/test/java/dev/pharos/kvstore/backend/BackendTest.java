@@ -16,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
 
 final class BackendTest {
     private static final byte[] KEY = {7};
@@ -89,6 +90,28 @@ final class BackendTest {
             batch.put(ColumnFamily.META, KEY, new byte[] {2});
             backend.write(batch);
             assertThat(backend.get(ColumnFamily.META, KEY)).containsExactly(2);
+        }
+    }
+
+    @Test
+    void the_blocks_of_deleted_files_leave_the_cache() throws RocksDBException {
+        byte[] value = new byte[1 << 14];
+        int rows = 256;
+        long dataBytes = (long) rows * value.length;
+        try (Backend backend = open()) {
+            for (int round = 0; round < 10; round++) {
+                RowBatch batch = backend.newBatch();
+                for (int row = 0; row < rows; row++) {
+                    batch.put(ColumnFamily.CURRENT, new byte[] {(byte) row}, value);
+                }
+                backend.write(batch);
+                backend.compactFully();
+                for (int row = 0; row < rows; row++) {
+                    assertThat(backend.get(ColumnFamily.CURRENT, new byte[] {(byte) row}))
+                            .isEqualTo(value);
+                }
+            }
+            assertThat(backend.cachedBytes()).isBetween(dataBytes, 5 * dataBytes);
         }
     }
 

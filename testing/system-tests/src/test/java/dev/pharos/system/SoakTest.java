@@ -48,8 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>All settings are the defaults, except that the members' heap is resident from the start, the quota is small, and
  * less of the history, the WAL and the backup is retained. The sizes on disk then reach their steady state in the first
- * quarter of the run. RocksDB's cache needs about 50 minutes to fill, so a run of less than 90 minutes can report the
- * resident memory of the members as rising. Only the member m3 is ever restarted, because a restart would hide a leak.
+ * quarter of the run. Only the member m3 is ever restarted, because a restart would hide a leak.
  */
 @Tag("nightly")
 @Tag("system")
