@@ -1,5 +1,6 @@
 package dev.pharos.client.internal;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -18,25 +19,35 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class CallbackThreadPool implements Executor {
     private static final int MIN_THREADS = 2;
-    private static final long IDLE_SECONDS = 5;
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
     private static final long CHECK_MILLIS = 10;
 
     private final AtomicInteger number = new AtomicInteger();
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            MIN_THREADS, MIN_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this::newThread);
+    private final ThreadPoolExecutor threads;
     private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
 
     /** Tasks submitted up to the last check. Owner: the running check. */
     private long submittedTasks;
 
-    private CallbackThreadPool() {
-        threads.setMaximumPoolSize(Integer.MAX_VALUE);
+    /** The largest size that was needed since {@link #trimmedAtNanos}. Owner: the running check. */
+    private int peakSize;
+
+    private long trimmedAtNanos = System.nanoTime();
+
+    CallbackThreadPool(Duration idleTimeout) {
+        threads = new ThreadPoolExecutor(
+                MIN_THREADS,
+                MIN_THREADS,
+                idleTimeout.toNanos(),
+                TimeUnit.NANOSECONDS,
+                new LinkedBlockingQueue<>(),
+                this::newThread);
         threads.allowCoreThreadTimeOut(true);
     }
 
     /** Creates a pool. Its threads are daemons and exit when idle, so it need not be closed. */
     public static Executor create() {
-        return new CallbackThreadPool();
+        return new CallbackThreadPool(IDLE_TIMEOUT);
     }
 
     private Thread newThread(Runnable task) {
@@ -60,17 +71,35 @@ public final class CallbackThreadPool implements Executor {
         }
     }
 
-    /** Doubles the threads if a task has been waiting since the last check; otherwise keeps one spare thread. */
+    /** Doubles the busy threads if a task has waited since the last check; otherwise keeps one spare thread. */
     private void adjustThreads() {
         int queued = threads.getQueue().size();
         long startedTasks = threads.getTaskCount() - queued;
         boolean isStuck = queued > 0 && startedTasks < submittedTasks;
-        threads.setCorePoolSize(
-                isStuck ? 2 * threads.getPoolSize() : Math.max(MIN_THREADS, threads.getActiveCount() + 1));
+        int busy = threads.getActiveCount();
+        resize(Math.max(MIN_THREADS, isStuck ? 2 * busy : busy + 1));
         submittedTasks = startedTasks + queued;
         isCheckScheduled.set(false);
         if (!threads.getQueue().isEmpty()) {
             scheduleCheck();
+        }
+    }
+
+    /**
+     * Waiting threads take tasks in turn, so none of them reaches the idle timeout in a busy client. The threads that
+     * were not needed for that long are therefore ended by lowering the maximum.
+     */
+    private void resize(int size) {
+        if (size > threads.getMaximumPoolSize()) {
+            threads.setMaximumPoolSize(size);
+        }
+        threads.setCorePoolSize(size);
+        peakSize = Math.max(peakSize, size);
+        long now = System.nanoTime();
+        if (now - trimmedAtNanos > threads.getKeepAliveTime(TimeUnit.NANOSECONDS)) {
+            threads.setMaximumPoolSize(peakSize);
+            peakSize = size;
+            trimmedAtNanos = now;
         }
     }
 }
