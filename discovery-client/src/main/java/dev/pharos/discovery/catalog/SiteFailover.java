@@ -66,13 +66,20 @@ final class SiteFailover implements SiteOverlay {
             recoveries.remove(service);
             return local;
         }
+        Map<String, Recovery> before = recoveries.getOrDefault(service, Map.of());
         // Checked first, because a site that finishes loading after it was read would seem to have no capacity.
-        List<String> loaded = policy.order().stream().filter(this::isLoaded).toList();
+        List<String> newlyLoaded = policy.order().stream()
+                .filter(name -> !before.containsKey(name) && isLoaded(name))
+                .toList();
         List<Site> sites = policy.order().stream()
                 .map(name ->
                         name.equals(SiteShare.LOCAL) ? siteOf(name, Optional.empty(), local) : remote(name, service))
                 .toList();
-        Map<String, Recovery> now = recover(service, sites, loaded, policy.returnTime());
+        Map<String, Recovery> now = recover(before, sites, newlyLoaded, policy.returnTime());
+        recoveries.put(service, now);
+        if (now.values().stream().anyMatch(recovery -> recovery.regained() < recovery.capacity())) {
+            catalog.evaluateLater(service);
+        }
         Division division = FailoverPolicy.divide(
                 sites,
                 site -> now.containsKey(site.name()) ? now.get(site.name()).regained() : site.preferredCapacity());
@@ -119,8 +126,8 @@ final class SiteFailover implements SiteOverlay {
     }
 
     /** A site that is still loading has no recovery state, so a starting application does not ramp it up slowly. */
-    private Map<String, Recovery> recover(String service, List<Site> sites, List<String> loaded, Duration returnTime) {
-        Map<String, Recovery> before = recoveries.getOrDefault(service, Map.of());
+    private static Map<String, Recovery> recover(
+            Map<String, Recovery> before, List<Site> sites, List<String> newlyLoaded, Duration returnTime) {
         Map<String, Recovery> after = new HashMap<>();
         long now = System.nanoTime();
         for (Site site : sites) {
@@ -128,13 +135,9 @@ final class SiteFailover implements SiteOverlay {
             double capacity = site.preferredCapacity();
             if (previous != null) {
                 after.put(site.name(), previous.next(capacity, now, returnTime));
-            } else if (loaded.contains(site.name())) {
+            } else if (newlyLoaded.contains(site.name())) {
                 after.put(site.name(), new Recovery(capacity, capacity, now));
             }
-        }
-        recoveries.put(service, after);
-        if (after.values().stream().anyMatch(recovery -> recovery.regained() < recovery.capacity())) {
-            catalog.evaluateLater(service);
         }
         return after;
     }
