@@ -8,7 +8,6 @@ import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
-import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchBatch;
@@ -121,9 +120,6 @@ public final class Registration implements HealthPublisher, AutoCloseable {
 
     @GuardedBy("this")
     private Subscription leaseSubscription = () -> {};
-
-    @GuardedBy("this")
-    private boolean hadLease;
 
     @GuardedBy("this")
     private boolean wasRegistered;
@@ -413,7 +409,6 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         @Override
         public void onLeaseGranted(KeepAliveLease lease) {
             synchronized (Registration.this) {
-                hadLease = true;
                 if (!closed) {
                     leaseSubscription = lease.addListener(state -> notifyListeners());
                 }
@@ -455,7 +450,6 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      * no acknowledgements.
      */
     public void close(DrainMode mode) {
-        boolean needsDraining;
         synchronized (this) {
             if (closed) {
                 return;
@@ -466,13 +460,11 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             write();
             closed = true;
             leaseSubscription.close();
-            // A write may have taken effect without a response, and consumers may preserve the instance after its lease
-            // has expired. The session knows of a new lease before the listener does.
-            needsDraining = hadLease || session.state() != LeaseState.LOST;
         }
         monitor.ifPresent(HealthMonitor::close);
         notifyListeners();
-        if (needsDraining) {
+        // Consumers may preserve an instance after its lease has expired, so any earlier write counts.
+        if (key.mayHaveBeenWritten()) {
             drain(mode);
         }
         sessionSubscription.close();

@@ -183,6 +183,16 @@ public final class PersistentKey implements AutoCloseable {
         tracker.takesOver = false;
     }
 
+    /**
+     * Returns whether a write of the key has ever been started. It may have taken effect without a response.
+     *
+     * @hidden
+     */
+    @Internal
+    public synchronized boolean mayHaveBeenWritten() {
+        return tracker.mayHaveWritten();
+    }
+
     public void update(String newValue) {
         update(Bytes.fromUtf8(newValue));
     }
