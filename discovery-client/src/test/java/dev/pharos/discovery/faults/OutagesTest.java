@@ -57,7 +57,7 @@ final class OutagesTest {
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        listening = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+        listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         cluster = LocalCluster.start(folder.resolve("server"));
         client = Client.connect(cluster.endpoint());
         discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
