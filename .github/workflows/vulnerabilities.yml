@@ -29,6 +29,6 @@ jobs:
       - name: List the libraries that users receive
         run: >
           mvn -B -ntp -Pquick package org.cyclonedx:cyclonedx-maven-plugin:makeAggregateBom
-          -pl server,cli,agent,haproxy-template,integrations/spring,integrations/shedlock
+          -pl server,cli,agent,haproxy-template,integrations/spring,integrations/shedlock,packaging/spring-boot3
           -DincludeProvidedScope=false -DoutputFormat=json -DoutputDirectory=target
       - run: micromamba run -n scan osv-scanner scan source --lockfile target/bom.json
