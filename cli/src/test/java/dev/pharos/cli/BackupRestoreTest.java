@@ -427,6 +427,27 @@ final class BackupRestoreTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {"cluster recover --dry-run --data-dir", "doctor --data-dir", "backup verify --offline --from"})
+    void a_native_library_that_cannot_be_loaded_is_not_blamed_on_the_data(String line) throws Exception {
+        backUp("");
+        cluster.member(1).stop();
+        List<String> command = TestJvm.program(PharosMain.class.getName(), "-Djava.library.path=" + folder);
+        command.addAll(List.of(line.split(" ")));
+        command.add((line.startsWith("backup") ? backup : cluster.member(1).dataDir()).toString());
+        Path log = folder.resolve("log");
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+        builder.environment()
+                .put("ROCKSDB_SHAREDLIB_DIR", folder.resolve("missing").toString());
+
+        assertThat(builder.start().waitFor()).isEqualTo(1);
+        assertThat(Files.readString(log))
+                .contains("Error: cannot load the native RocksDB library")
+                .doesNotContain("damaged", "restore a backup", "\tat ");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"nothing", "a key", "a user"})
     void a_recovery_uses_the_backup_if_it_has_writes_that_the_survivor_lacks(String onlyInBackup) throws Exception {
         try (OperatedCluster three = new OperatedCluster(folder.resolve("three"), 3)) {

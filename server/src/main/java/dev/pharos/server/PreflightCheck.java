@@ -1,6 +1,7 @@
 package dev.pharos.server;
 
 import dev.pharos.kvstore.backend.BackendException;
+import dev.pharos.kvstore.backend.NativeLibraryException;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.UnusableDataDirException;
 import dev.pharos.raft.storage.disk.StorageException;
@@ -81,6 +82,9 @@ record PreflightCheck(ServerOptions options, ServerLog log) {
         }
         if (failure instanceof ListenException) {
             return "cannot listen on a configured address";
+        }
+        if (failure instanceof NativeLibraryException) {
+            return "the storage engine cannot be loaded";
         }
         if (failure instanceof UnusableDataDirException
                 || failure instanceof BackendException

@@ -17,6 +17,7 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.formats.registry.MalformedValueException;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.datadir.UnusableDataDirException;
 import dev.pharos.runtime.process.BuildInfo;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
@@ -152,6 +153,7 @@ public final class PharosProgram extends CommandLineProgram {
         String message = ByteText.ofUnicode(TerminalText.lines(String.valueOf(failure.getMessage())));
         if (failure instanceof IllegalArgumentException
                 || failure instanceof IllegalStateException
+                || failure instanceof UnusableDataDirException
                 || failure instanceof MalformedValueException) {
             return printError(ExitException.error(message));
         }

@@ -75,11 +75,11 @@ public final class Backend implements RowReader, AutoCloseable {
     }
 
     /** Loads RocksDB's native library: from {@code java.library.path} if it is there, otherwise from the jar. */
-    public static void loadNativeLibrary() {
+    private static void loadNativeLibrary() {
         try {
             RocksDB.loadLibrary();
         } catch (UnsatisfiedLinkError | RuntimeException missing) {
-            throw new BackendException("cannot load the native RocksDB library: " + missing.getMessage(), missing);
+            throw new NativeLibraryException(missing);
         }
     }
 

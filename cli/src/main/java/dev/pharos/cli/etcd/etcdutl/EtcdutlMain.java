@@ -7,6 +7,7 @@ import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.cli.frame.CommandFinder.Found;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ParsedArguments;
+import dev.pharos.kvstore.backend.NativeLibraryException;
 import dev.pharos.recovery.datadir.ToolLog;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
@@ -52,6 +53,8 @@ public final class EtcdutlMain {
             return fail(context, exit.text(), exit.status());
         } catch (UncheckedIOException failure) {
             return fail(context, FileErrorText.of(failure), ExitCode.ERROR.number());
+        } catch (NativeLibraryException failure) {
+            return fail(context, String.valueOf(failure.getMessage()), ExitCode.ERROR.number());
         } catch (RuntimeException bug) {
             return fail(context, "unexpected: " + bug, ExitCode.ERROR.number());
         } catch (OutOfMemoryError full) {

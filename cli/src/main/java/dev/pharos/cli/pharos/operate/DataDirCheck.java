@@ -38,7 +38,6 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
                     ByteText.ofUnicode(dir.root() + " has no directory \"member\" that this user can read;"
                             + " specify a member's --data-dir, and run the command as the member's user"));
         }
-        Backend.loadNativeLibrary();
         DiskLock lock = dir.hasMember() ? lock(member) : () -> {};
         try {
             checkDirectory(member);
