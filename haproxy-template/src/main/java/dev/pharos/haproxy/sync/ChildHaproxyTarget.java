@@ -146,7 +146,10 @@ public final class ChildHaproxyTarget implements SyncTarget {
 
     private void end(ProcessHandle process) {
         try {
-            new ProcessBuilder("kill", "-USR1", "" + process.pid()).start().waitFor();
+            // A minimal system has kill only as a command of the shell.
+            new ProcessBuilder("/bin/sh", "-c", "kill -USR1 " + process.pid())
+                    .start()
+                    .waitFor();
             process.onExit().get(drainTime.toMillis(), TimeUnit.MILLISECONDS);
         } catch (IOException | ExecutionException | TimeoutException unfinished) {
             // The process is terminated below.

@@ -69,8 +69,10 @@ public final class TemplateProcess implements AutoCloseable {
         command.addAll(arguments);
         try {
             Files.createDirectories(home);
-            return new ProcessBuilder(command)
-                    .redirectErrorStream(true)
+            ProcessBuilder builder = new ProcessBuilder(command);
+            // A minimal system lacks even programs such as kill.
+            builder.environment().put("PATH", home.toString());
+            return builder.redirectErrorStream(true)
                     .redirectOutput(Redirect.appendTo(log(home).toFile()))
                     .start();
         } catch (IOException impossible) {

@@ -2,6 +2,7 @@ package dev.pharos.haproxy.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.client.Client;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
@@ -11,6 +12,7 @@ import dev.pharos.haproxy.rig.TemplateProcess;
 import dev.pharos.haproxy.rig.TestHttpClient;
 import dev.pharos.haproxy.rig.TestWebServer;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,6 +52,30 @@ final class FirstStepsTest {
                 new ProcessBuilder("/bin/sh", "-e", "-c", script).inheritIO().start();
         assertThat(shell.waitFor()).isZero();
         return folder.resolve("templates").resolve(template);
+    }
+
+    @Test
+    void a_request_in_progress_finishes_when_the_program_is_stopped() throws Exception {
+        RealHaproxy.program();
+        try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
+                Client registry = Client.connect(cluster.endpoint());
+                TestWebServer server = TestWebServer.start("a");
+                TemplateProcess process = TemplateProcess.start(folder.resolve("home"), cluster.endpoint());
+                TestHttpClient client = new TestHttpClient(process.port(), "shop")) {
+            String instance = "{\"host\":\"127.0.0.1\",\"ports\":{\"http\":%d}}".formatted(server.port());
+            registry.kv().put("discovery/shop/instances/a", instance);
+            process.awaitServers("shop", Set.of("a"));
+            FutureTask<String> response = new FutureTask<>(() -> client.get("/slow"));
+            new Thread(response).start();
+            server.awaitSlowRequest();
+
+            new Thread(process::close).start();
+            Await.until(
+                    "HAProxy accepts no requests", () -> !process.visit("shop").contains("a"));
+            server.letSlowGo();
+
+            assertThat(response.get()).isEqualTo("a");
+        }
     }
 
     @Test
