@@ -52,4 +52,4 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           IS_CANDIDATE: ${{ contains(github.ref_name, '-') }}
           GH_REPO: ${{ github.repository }}
-        run: gh release create "$GITHUB_REF_NAME" --draft --prerelease="$IS_CANDIDATE" --title "Pharos ${GITHUB_REF_NAME#v}" packages/* KEYS
+        run: gh release create "$GITHUB_REF_NAME" --draft --prerelease="$IS_CANDIDATE" --title "Pharos ${GITHUB_REF_NAME#v}" packages/*
