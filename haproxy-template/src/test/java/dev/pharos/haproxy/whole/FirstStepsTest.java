@@ -45,8 +45,8 @@ final class FirstStepsTest {
                 .findFirst()
                 .orElseThrow();
         String script = block.substring(0, block.lastIndexOf("\nEND\n") + 5)
-                .replace("/tmp/templates", folder.resolve("templates").toString())
-                .replace("8090", "" + port);
+                .replace("8090", "" + port)
+                .replace("/tmp/templates", folder.resolve("templates").toString());
         Files.createDirectories(folder.resolve("templates"));
         Process shell =
                 new ProcessBuilder("/bin/sh", "-e", "-c", script).inheritIO().start();
