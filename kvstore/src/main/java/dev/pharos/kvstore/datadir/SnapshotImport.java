@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.datadir;
 
 import dev.pharos.kvstore.backend.Backend.BackendOptions;
+import dev.pharos.kvstore.backend.NativeLibraryException;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Snapshot;
@@ -70,6 +71,8 @@ public final class SnapshotImport {
     private void importDatabase(Snapshot snapshot, Path database, Consumer<RowReader> check) {
         try {
             new EtcdDatabaseImporter(database, dir.unfinishedStore(), options).run(snapshot, check);
+        } catch (NativeLibraryException noDamage) {
+            throw noDamage;
         } catch (RuntimeException damage) {
             // Any exception is safe to handle here, because the new store isn't used yet.
             DurableDirectories.remove(dir.unfinishedStore());
