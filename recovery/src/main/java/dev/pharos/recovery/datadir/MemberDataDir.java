@@ -5,6 +5,8 @@ import dev.pharos.raft.storage.disk.DiskLock;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
 import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.process.RawProcessArguments;
+import dev.pharos.runtime.text.ByteText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,7 +99,7 @@ record MemberDataDir(Path root, Owner owner) {
                 "--nonblock",
                 "--conflict-exit-code",
                 Integer.toString(CONFLICT_EXIT_CODE),
-                database.toString(),
+                RawProcessArguments.encodeForChild(ByteText.ofUnicode(database.toString())),
                 "sh",
                 "-c",
                 "echo; cat");
@@ -107,7 +109,10 @@ record MemberDataDir(Path root, Owner owner) {
                     .start();
             if (holder.getInputStream().read() != '\n') {
                 end(holder);
-                throw ExitException.error(database + " is in use by another process; stop etcd first");
+                throw ExitException.error(
+                        holder.onExit().join().exitValue() == CONFLICT_EXIT_CODE
+                                ? database + " is in use by another process; stop etcd first"
+                                : "flock cannot lock " + database + "; check that this user can read the file");
             }
             return () -> end(holder);
         } catch (IOException missing) {
