@@ -49,7 +49,13 @@ public final class ChildProcess {
         runningCommand.err().flush();
         List<String> words =
                 command.stream().map(RawProcessArguments::encodeForChild).toList();
-        return new ProcessBuilder(words).inheritIO();
+        ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
+        // If the launcher has replaced LC_ALL for this JVM, the user's command gets the original value back.
+        String original = System.getProperty("pharos.original-lc-all");
+        if (original != null) {
+            builder.environment().compute("LC_ALL", (name, replaced) -> original.isEmpty() ? null : original);
+        }
+        return builder;
     }
 
     private static Process start(ProcessBuilder builder, String name) {
