@@ -37,7 +37,6 @@ import dev.pharos.raft.storage.disk.FileSystemDisk;
 import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.recovery.datadir.ToolLog.Fields;
 import dev.pharos.runtime.process.ExitException;
-import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.FileErrorText;
 import dev.pharos.runtime.text.GoStringLiterals;
 import dev.pharos.runtime.text.ProgressLine;
@@ -261,11 +260,7 @@ public final class SnapshotRestore {
                         .with("cluster-id", Long.toHexString(cluster.identity().clusterId()))
                         .with("local-member-id", "0")
                         .with("added-peer-id", member.hexId())
-                        .with(
-                                "added-peer-peer-urls",
-                                member.peerUrls().stream()
-                                        .map(ByteText::ofUnicode)
-                                        .toList())
+                        .with("added-peer-peer-urls", member.peerUrls())
                         .with("added-peer-is-learner", false));
     }
 

@@ -1,6 +1,7 @@
 package dev.pharos.cli.etcd.etcdutl;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.cli.frame.ArgumentParser;
 import dev.pharos.cli.frame.ArgumentParser.UsageException;
@@ -35,7 +36,7 @@ public final class EtcdutlMain {
         // Errors arrive as exceptions; log lines of libraries would only mix with the output.
         LogManager.getLogManager().reset();
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, ISO_8859_1);
-        PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, ISO_8859_1);
+        PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8);
         boolean isTerminal = System.getProperty(TERMINALS, "").contains(STANDARD_ERROR);
         ProgressLine progress = isTerminal ? ProgressLine.on(err::print, System::nanoTime) : ProgressLine.disabled();
         ToolLog log = new ToolLog(err, Clock.system(ZoneId.systemDefault()));

@@ -7,7 +7,6 @@ import dev.pharos.recovery.datadir.SnapshotRestore.RestoreOptions;
 import dev.pharos.recovery.datadir.SnapshotRestore.RestoreOptions.HashCheck;
 import dev.pharos.recovery.datadir.ToolLog;
 import dev.pharos.runtime.process.ExitException;
-import dev.pharos.runtime.text.ByteText;
 
 /** {@code snapshot restore}: creates a member's data directory from a snapshot. */
 final class SnapshotRestoreCommand {
@@ -74,10 +73,10 @@ final class SnapshotRestoreCommand {
         RestoreOptions options = new RestoreOptions(
                 ToolContext.path(arguments.optionalString(DATA_DIR).orElse(arguments.string(NAME) + ".etcd")),
                 arguments.optionalString(WAL_DIR).map(ToolContext::path),
-                ByteText.toUnicode(arguments.string(NAME)),
-                ByteText.toUnicode(arguments.string(CLUSTER)),
-                ByteText.toUnicode(arguments.string(TOKEN)),
-                ByteText.toUnicode(arguments.string(PEER_URLS)),
+                arguments.string(NAME),
+                arguments.string(CLUSTER),
+                arguments.string(TOKEN),
+                arguments.string(PEER_URLS),
                 arguments.isTrue(SKIP_HASH_CHECK) ? HashCheck.SKIPPED : HashCheck.REQUIRED,
                 new RestoreOptions.Numbers(bump, arguments.unsigned(MAP_SIZE)));
         SnapshotRestore.run(

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 /**
  * The output streams of a command of {@code etcdutl}.
  *
- * @param out for results
- * @param err for everything else
+ * @param out for results, with one character for each byte
+ * @param err for everything else, as ordinary text
  * @param log writes to {@code err}
  * @param progress writes to {@code err}
  */

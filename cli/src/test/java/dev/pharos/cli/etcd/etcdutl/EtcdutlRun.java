@@ -1,6 +1,7 @@
 package dev.pharos.cli.etcd.etcdutl;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.recovery.datadir.ToolLog;
 import dev.pharos.runtime.text.ProgressLine;
@@ -14,7 +15,7 @@ public record EtcdutlRun(String out, String err, int status) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         PrintStream outStream = new PrintStream(out, true, ISO_8859_1);
-        PrintStream errStream = new PrintStream(err, true, ISO_8859_1);
+        PrintStream errStream = new PrintStream(err, true, UTF_8);
         ToolContext context = new ToolContext(
                 outStream, errStream, new ToolLog(errStream, Clock.systemUTC()), ProgressLine.disabled());
         int status = EtcdutlMain.run(context, arguments);
