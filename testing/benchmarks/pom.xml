@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pharos</groupId>
+      <artifactId>pharos-runtime</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pharos</groupId>
       <artifactId>pharos-client</artifactId>
     </dependency>
     <dependency>

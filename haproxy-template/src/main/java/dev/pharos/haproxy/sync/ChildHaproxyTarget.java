@@ -11,6 +11,7 @@ import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult.Method;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions;
 import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.runtime.UpdatePlan;
+import dev.pharos.runtime.process.ProcessSignals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,10 +147,7 @@ public final class ChildHaproxyTarget implements SyncTarget {
 
     private void end(ProcessHandle process) {
         try {
-            // A minimal system has kill only as a command of the shell.
-            new ProcessBuilder("/bin/sh", "-c", "kill -USR1 " + process.pid())
-                    .start()
-                    .waitFor();
+            ProcessSignals.send("USR1", process.pid());
             process.onExit().get(drainTime.toMillis(), TimeUnit.MILLISECONDS);
         } catch (IOException | ExecutionException | TimeoutException unfinished) {
             // The process is terminated below.

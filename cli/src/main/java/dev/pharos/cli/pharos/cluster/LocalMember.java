@@ -1,5 +1,6 @@
 package dev.pharos.cli.pharos.cluster;
 
+import dev.pharos.runtime.process.ProcessSignals;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.wire.internal.DurableFiles;
@@ -202,13 +203,6 @@ record LocalMember(Path directory, boolean isSecure, int clientPort, int peerPor
     /** Sends a signal, such as {@code TERM}, and returns whether the member runs. */
     boolean signal(String name) throws IOException, InterruptedException {
         Optional<Running> running = process();
-        return running.isPresent()
-                && new ProcessBuilder(
-                                        "/bin/sh",
-                                        "-c",
-                                        "kill -s " + name + " " + running.get().pid())
-                                .start()
-                                .waitFor()
-                        == 0;
+        return running.isPresent() && ProcessSignals.send(name, running.get().pid());
     }
 }

@@ -3,6 +3,7 @@ package dev.pharos.cli.pharos.services;
 import dev.pharos.cli.frame.ChildProcess;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.process.ProcessSignals;
 import dev.pharos.runtime.process.ShutdownSignals;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -95,7 +96,7 @@ record SupervisedProcess(RunningCommand runningCommand, RegistrationReporter rep
                             SignalForwarder.class.getClassLoader(),
                             new Class<?>[] {handler},
                             (self, method, arguments) -> {
-                                send(name, process);
+                                ProcessSignals.send(name, process);
                                 return null;
                             });
                     signal.getMethod("handle", signal, handler)
@@ -106,11 +107,6 @@ record SupervisedProcess(RunningCommand runningCommand, RegistrationReporter rep
                 System.getLogger(SignalForwarder.class.getName())
                         .log(System.Logger.Level.DEBUG, "signals are not forwarded", elsewhere);
             }
-        }
-
-        /** Uses a shell, because Java can only send signals that end a process. */
-        private static void send(String name, long process) throws IOException {
-            new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + process).start();
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.pharos.benchmarks.load.Endpoint;
 import dev.pharos.benchmarks.load.LoadException;
 import dev.pharos.benchmarks.load.ProcessUsage;
 import dev.pharos.benchmarks.load.RawMethods;
+import dev.pharos.runtime.process.ProcessSignals;
 import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
@@ -60,9 +61,7 @@ public final class MemberProcess {
     }
 
     public void freeze() throws IOException, InterruptedException {
-        new ProcessBuilder("sh", "-c", "kill -STOP " + process.orElseThrow().pid())
-                .start()
-                .waitFor();
+        ProcessSignals.send("STOP", process.orElseThrow().pid());
     }
 
     void stop() throws InterruptedException {
