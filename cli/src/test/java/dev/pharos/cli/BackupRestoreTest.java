@@ -26,6 +26,7 @@ import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -225,9 +226,15 @@ final class BackupRestoreTest {
     }
 
     private Process startBackup(String place, Map<String, String> environment) throws IOException {
-        List<String> command = TestJvm.program(PharosMain.class.getName(), "-Djava.io.tmpdir=" + folder);
-        command.addAll(List.of(
-                "backup", "--to", place, "--endpoints", cluster.member(1).endpoint()));
+        List<String> arguments = List.of(
+                "backup", "--to", place, "--endpoints", cluster.member(1).endpoint());
+        return startPharos("-Djava.io.tmpdir=" + folder, arguments, environment);
+    }
+
+    private Process startPharos(String jvmOption, List<String> arguments, Map<String, String> environment)
+            throws IOException {
+        List<String> command = TestJvm.program(PharosMain.class.getName(), jvmOption);
+        command.addAll(arguments);
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectError(folder.resolve("log").toFile());
         builder.environment().keySet().removeIf(name -> name.matches("(ETCDCTL|AWS)_.*"));
@@ -432,17 +439,15 @@ final class BackupRestoreTest {
     void a_native_library_that_cannot_be_loaded_is_not_blamed_on_the_data(String line) throws Exception {
         backUp("");
         cluster.member(1).stop();
-        List<String> command = TestJvm.program(PharosMain.class.getName(), "-Djava.library.path=" + folder);
-        command.addAll(List.of(line.split(" ")));
-        command.add((line.startsWith("backup") ? backup : cluster.member(1).dataDir()).toString());
-        Path log = folder.resolve("log");
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-        builder.environment()
-                .put("ROCKSDB_SHAREDLIB_DIR", folder.resolve("missing").toString());
+        List<String> arguments = new ArrayList<>(List.of(line.split(" ")));
+        arguments.add((line.startsWith("backup") ? backup : cluster.member(1).dataDir()).toString());
+        Map<String, String> environment =
+                Map.of("ROCKSDB_SHAREDLIB_DIR", folder.resolve("missing").toString());
+        Process pharos = startPharos("-Djava.library.path=" + folder, arguments, environment);
 
-        assertThat(builder.start().waitFor()).isEqualTo(1);
-        assertThat(Files.readString(log))
+        String output = new String(pharos.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(pharos.waitFor()).isEqualTo(1);
+        assertThat(output + Files.readString(folder.resolve("log")))
                 .contains("Error: cannot load the native RocksDB library")
                 .doesNotContain("damaged", "restore a backup", "\tat ");
     }
