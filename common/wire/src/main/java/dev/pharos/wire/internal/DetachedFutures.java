@@ -6,6 +6,7 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GenericFutureListener;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.nio.channels.NotYetConnectedException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -86,13 +87,18 @@ public final class DetachedFutures {
             boolean isBug = cause instanceof Error
                     || (cause instanceof RuntimeException
                             && cause.getClass().getName().startsWith("java.")
-                            && !(cause instanceof UncheckedIOException));
+                            && !isIoFailure(cause));
             log(failure, isBug && !isShutdown(cause));
         }
     }
 
     private static void log(Throwable failure, boolean isUnexpected) {
         LOG.log(isUnexpected ? Level.WARNING : Level.DEBUG, "a background task failed", failure);
+    }
+
+    /** Netty reports the shutdown of a socket that the other side has reset as "not yet connected". */
+    private static boolean isIoFailure(Throwable failure) {
+        return failure instanceof UncheckedIOException || failure instanceof NotYetConnectedException;
     }
 
     private static boolean isShutdown(Throwable failure) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
+import java.nio.channels.NotYetConnectedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +73,7 @@ final class DetachedFuturesTest {
         cancelled.cancel(false);
         detach(CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException()));
         detach(ImmediateEventExecutor.INSTANCE.newFailedFuture(new IOException("closed")));
+        detach(ImmediateEventExecutor.INSTANCE.newFailedFuture(new NotYetConnectedException()));
         whenDone(CompletableFuture.failedFuture(new IllegalStateException()), (result, handled) -> {});
         assertThat(warnings).isEmpty();
     }
