@@ -135,7 +135,8 @@ public final class DataDirCopy {
 
     private static void requireUnused(Path directory) throws IOException {
         if (!UnfinishedFiles.isUnused(directory)) {
-            throw ExitException.error(GoStringLiterals.quote(directory.toString()) + " not empty or could not be read");
+            throw ExitException.error(
+                    GoStringLiterals.quoteUnicode(directory.toString()) + " not empty or could not be read");
         }
     }
 

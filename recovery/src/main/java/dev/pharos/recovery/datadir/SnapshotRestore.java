@@ -124,10 +124,10 @@ public final class SnapshotRestore {
     private void requireUnusedDirectories() throws IOException {
         if (!UnfinishedFiles.isUnused(options.dataDir())) {
             throw ExitException.error("data-dir "
-                    + GoStringLiterals.quote(options.dataDir().toString()) + " not empty or could not be read");
+                    + GoStringLiterals.quoteUnicode(options.dataDir().toString()) + " not empty or could not be read");
         }
         options.walDir().filter(Files::exists).ifPresent(walDir -> {
-            throw ExitException.error("wal-dir " + GoStringLiterals.quote(walDir.toString()) + " exists");
+            throw ExitException.error("wal-dir " + GoStringLiterals.quoteUnicode(walDir.toString()) + " exists");
         });
         deleteUnfinished();
     }

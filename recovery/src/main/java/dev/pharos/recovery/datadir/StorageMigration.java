@@ -83,12 +83,12 @@ public final class StorageMigration {
     private static StorageVersion parse(String target) {
         if (target.chars().filter(each -> each == '.').count() != 1) {
             throw ExitException.badArguments(
-                    "wrong target version format, expected \"X.Y\", got " + GoStringLiterals.quote(target));
+                    "wrong target version format, expected \"X.Y\", got " + GoStringLiterals.quoteUnicode(target));
         }
         StorageVersion version = StorageVersion.parse(target)
                 .orElseThrow(
                         () -> ExitException.badArguments("failed to parse target version: strconv.ParseInt: parsing "
-                                + GoStringLiterals.quote(invalidNumber(target)) + ": invalid syntax"));
+                                + GoStringLiterals.quoteUnicode(invalidNumber(target)) + ": invalid syntax"));
         if (version.compareTo(OLDEST) < 0) {
             throw ExitException.badArguments(
                     "target version \"" + version + "\" not supported. Minimal \"" + OLDEST + "\"");

@@ -155,7 +155,7 @@ public final class EtcdutlCommands {
         String shell = arguments.positional().get(0);
         if (!ShellCompletion.SHELLS.contains(shell)) {
             throw new UsageException(
-                    "invalid argument " + GoStringLiterals.quote(shell) + " for \"etcdutl completion\"");
+                    "invalid argument " + GoStringLiterals.quoteUnicode(shell) + " for \"etcdutl completion\"");
         }
         List<CompletionNode> nodes = new ArrayList<>();
         addNode("", nodes);

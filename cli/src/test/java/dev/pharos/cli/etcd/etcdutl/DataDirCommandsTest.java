@@ -131,6 +131,13 @@ class DataDirCommandsTest {
     }
 
     @Test
+    void an_error_quotes_an_argument_that_is_not_ascii() {
+        assertThat(EtcdutlRun.of("migrate", "--data-dir=" + data(), "--target-version=é日本")
+                        .err())
+                .contains("\"é日本\"");
+    }
+
+    @Test
     void a_snapshot_has_the_same_hash_as_its_member() throws Exception {
         Path snapshot = directory.resolve("backup.db");
         try (LocalCluster cluster = LocalCluster.start(data());

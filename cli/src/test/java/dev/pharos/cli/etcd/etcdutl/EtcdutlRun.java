@@ -19,7 +19,7 @@ public record EtcdutlRun(String out, String err, int status) {
         ToolContext context = new ToolContext(
                 outStream, errStream, new ToolLog(errStream, Clock.systemUTC()), ProgressLine.disabled());
         int status = EtcdutlMain.run(context, arguments);
-        return new EtcdutlRun(out.toString(ISO_8859_1), err.toString(ISO_8859_1), status);
+        return new EtcdutlRun(out.toString(ISO_8859_1), err.toString(UTF_8), status);
     }
 
     /** The last line of standard error. */

@@ -23,6 +23,11 @@ public final class GoStringLiterals {
         return quoted.append('"').toString();
     }
 
+    /** Like {@link #quote}, for ordinary text such as a path. */
+    public static String quoteUnicode(String text) {
+        return ByteText.toUnicode(quote(ByteText.ofUnicode(text)));
+    }
+
     private static String escape(int rune, String raw) {
         return switch (rune) {
             case '"' -> "\\\"";
