@@ -174,8 +174,11 @@ final class PeerNetworkTest {
         TestMember.connect(one, two);
         one.network.setMembers(Map.of(), Set.of(2L));
         two.events.await("refused 1 410 removed member");
-        two.network.send(new TimeoutNow(new Envelope(2, 1, 3)));
-        two.events.await("refused 1 403");
+        // A message is lost without a response while the sender has not noticed that its own stream is closed.
+        Await.until("a message is rejected", () -> {
+            two.network.send(new TimeoutNow(new Envelope(2, 1, 3)));
+            return two.events.count("refused 1 403") > 0;
+        });
         Await.until("the loss is reported", () -> two.inbox.losses() > 0);
         assertThat(one.inbox.isEmpty()).isTrue();
         assertThat(one.network.activeSince(2)).isEmpty();
