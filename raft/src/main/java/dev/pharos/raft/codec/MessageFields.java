@@ -27,6 +27,9 @@ final class MessageFields {
     private static final int CONTEXT = 12;
     private static final int VOTE = 13;
 
+    /** More than a batch of 1 MiB can have. It limits the memory that malicious input can consume. */
+    private static final int MAX_ENTRIES = 256 * 1024;
+
     private static final Envelope NO_ENVELOPE = new Envelope(0, 0, 0);
 
     long type;
@@ -95,6 +98,9 @@ final class MessageFields {
                 case REJECT_HINT -> fields.rejectHint = in.uint64();
                 case CONTEXT -> fields.context = in.payload();
                 default -> in.skip();
+            }
+            if (entries.size() > MAX_ENTRIES) {
+                throw new MalformedRecordException("a message has more than " + MAX_ENTRIES + " entries");
             }
         }
         fields.envelope = new Envelope(from, to, term);

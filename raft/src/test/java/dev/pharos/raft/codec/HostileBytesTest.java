@@ -97,6 +97,14 @@ class HostileBytesTest {
                 .isInstanceOf(MalformedRecordException.class);
     }
 
+    @Test
+    void endless_lists_of_entries_are_malformed() {
+        // This is more than fits into the largest batch of etcd.
+        assertThat(MessageCodec.read(reader("0802" + "3a00".repeat(200_000)))).isPresent();
+        assertThatThrownBy(() -> MessageCodec.read(reader("0802" + "3a00".repeat(300_000))))
+                .isInstanceOf(MalformedRecordException.class);
+    }
+
     private static int read(Payload bytes) {
         int malformed = 0;
         for (Consumer<Payload> reader : READERS) {
