@@ -37,6 +37,7 @@ import java.io.ByteArrayOutputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -70,6 +71,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     private final HttpService.Limits limits;
     private final HttpConnections.Connection connection;
     private final HttpService.Handler handler;
+    private final CountingDecoder decoder;
     private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
     private long bodyBytes;
     private @Nullable HttpRequest head;
@@ -83,6 +85,13 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         this.limits = limits;
         this.connection = connection;
         this.handler = handler;
+        DefaultHttpHeadersFactory plain = DefaultHttpHeadersFactory.headersFactory();
+        DefaultHttpHeadersFactory counted = plain.withNameValidator(name -> {
+            plain.getNameValidator().validateName(name);
+            connection.hold(HEADER_BYTES);
+        });
+        this.decoder = new CountingDecoder(
+                new HttpDecoderConfig().setHeadersFactory(counted).setTrailersFactory(counted));
     }
 
     static void install(
@@ -90,21 +99,8 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
             HttpService.Limits limits,
             HttpConnections.Connection connection,
             HttpService.Handler handler) {
-        DefaultHttpHeadersFactory plain = DefaultHttpHeadersFactory.headersFactory();
-        DefaultHttpHeadersFactory counted = plain.withNameValidator(name -> {
-            plain.getNameValidator().validateName(name);
-            connection.hold(HEADER_BYTES);
-        });
-        HttpRequestDecoder decoder =
-                new HttpRequestDecoder(
-                        new HttpDecoderConfig().setHeadersFactory(counted).setTrailersFactory(counted)) {
-                    @Override
-                    public void channelRead(ChannelHandlerContext ctx, Object received) throws Exception {
-                        connection.hold((long) COPIES * ((ByteBuf) received).readableBytes());
-                        super.channelRead(ctx, received);
-                    }
-                };
-        pipeline.addLast(decoder, new HttpResponseEncoder(), new HttpExchange(limits, connection, handler));
+        HttpExchange exchange = new HttpExchange(limits, connection, handler);
+        pipeline.addLast(exchange.decoder, new HttpResponseEncoder(), exchange);
     }
 
     @Override
@@ -260,6 +256,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
             } else {
                 isResponding = false;
                 abandoned = new CompletableFuture<>();
+                decoder.chargeNextRequest();
             }
         });
     }
@@ -291,5 +288,32 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         detach(ctx.close());
+    }
+
+    /** Charges the connection for the bytes that it receives. The end of a response releases all charges. */
+    private final class CountingDecoder extends HttpRequestDecoder {
+        CountingDecoder(HttpDecoderConfig config) {
+            super(config);
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object received) throws Exception {
+            connection.hold((long) COPIES * ((ByteBuf) received).readableBytes());
+            super.channelRead(ctx, received);
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext ctx, ByteBuf received, List<Object> out) throws Exception {
+            // Even the beginning of another request must not outlast its charge.
+            isLast |= isResponding;
+            super.decode(ctx, received, out);
+        }
+
+        /** Charges again for the bytes that arrived together with a request that was answered immediately. */
+        void chargeNextRequest() {
+            if (actualReadableBytes() > 0) {
+                connection.hold((long) COPIES * actualReadableBytes());
+            }
+        }
     }
 }

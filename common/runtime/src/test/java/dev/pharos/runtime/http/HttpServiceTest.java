@@ -105,6 +105,17 @@ final class HttpServiceTest {
         request.abandoned().get(1, TimeUnit.MINUTES);
     }
 
+    @Test
+    void a_response_does_not_leave_the_beginning_of_the_next_request_uncounted() throws IOException {
+        server.close();
+        server = start(new HttpService.Limits(2, 65_536, 0, Duration.ofMinutes(1), true), 100_000);
+        try (Socket socket = connect()) {
+            socket.getOutputStream()
+                    .write("GET / HTTP/1.1\r\n\r\nGET / HTTP/1.1\r\na:b\r\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(socket.getInputStream().readAllBytes()).asString().contains("Connection: close");
+        }
+    }
+
     @AfterEach
     void stop() {
         server.close();
