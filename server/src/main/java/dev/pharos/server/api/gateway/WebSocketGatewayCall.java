@@ -68,8 +68,9 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
             account = null;
         }
         cancel();
-        ctx.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.TRY_AGAIN_LATER))
-                .addListener(ChannelFutureListener.CLOSE);
+        detach(ctx.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.TRY_AGAIN_LATER)));
+        // Waiting for the write would let a client that does not read keep its memory.
+        detach(ctx.close());
     }
 
     /** Reports the memory of incomplete frames and requests to the budget. */

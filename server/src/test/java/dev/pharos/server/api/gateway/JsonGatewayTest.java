@@ -22,6 +22,10 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -53,6 +57,7 @@ class JsonGatewayTest {
     private final BlockingQueue<Metadata> seen = new LinkedBlockingQueue<>();
     private Server inProcess;
     private ManagedChannel channel;
+    private HttpRouter router;
     private TestHttpServer server;
 
     @BeforeEach
@@ -64,7 +69,7 @@ class JsonGatewayTest {
         inProcess = builder.addService(maintenance).build().start();
         channel = InProcessChannelBuilder.forName(name).directExecutor().build();
         FakeMember member = new FakeMember();
-        HttpRouter router = HttpRouter.forClients(
+        router = HttpRouter.forClients(
                 new HttpRouter.Monitoring(member, member, out -> {}, FairExecutor.direct()),
                 Optional.of(new JsonGateway(
                         channel, FakeServer.MAX_MESSAGE_BYTES, Integer.MAX_VALUE, (headers, bytes) -> () -> {})),
@@ -392,6 +397,30 @@ class JsonGatewayTest {
         assertThat(keepalive.take()).contains("\"ID\":\"2\"");
         leases.abort();
         Await.until(() -> services.lease.open() == 0);
+    }
+
+    @Test
+    void an_evicted_websocket_is_closed_although_its_client_does_not_read() {
+        EmbeddedChannel socket = new EmbeddedChannel();
+        router.pipeline(new ReceiveBudget(10_000)).install(socket.pipeline());
+        socket.writeInbound(Unpooled.copiedBuffer(
+                "GET /v3/watch HTTP/1.1\r\nHost: x\r\nConnection: upgrade\r\nUpgrade: websocket\r\n"
+                        + "Sec-WebSocket-Key: abc\r\nSec-WebSocket-Version: 13\r\n\r\n",
+                StandardCharsets.UTF_8));
+        assertThat(services.watch.open()).isOne();
+        socket.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext ctx) {
+                // The socket's buffer is full.
+            }
+        });
+
+        // The first half of a masked text frame.
+        socket.writeInbound(
+                Unpooled.buffer().writeShort(0x81fe).writeShort(40_000).writeZero(20_000));
+
+        assertThat(socket.isOpen()).isFalse();
+        socket.finishAndReleaseAll();
     }
 
     @Test
