@@ -45,6 +45,17 @@ enum PeerAttack implements Attack {
         fill(socket, 24_900_000);
     })),
 
+    /** Complete but malformed messages before snapshots. The requests are rejected, but their bodies never end. */
+    REJECTED_SNAPSHOT_HEADS(target -> target.peers(30, socket -> {
+        // One at a time, so that none of them is evicted while it is incomplete.
+        synchronized (target) {
+            post(socket, "/raft/snapshot", "2", 17_000_000);
+            say(socket, new WireBytes().number(16_000_000, 8));
+            say(socket, "\0".repeat(16_000_000));
+            SocketIo.readHead(socket);
+        }
+    })),
+
     /** Lease requests that are never complete. */
     UNFINISHED_QUESTIONS(target -> target.peers(600, socket -> {
         post(socket, "/leases", "2", 65_000);

@@ -1,16 +1,13 @@
 package dev.pharos.server.network.http;
 
+import dev.pharos.server.network.limits.ReceiveBuffer;
 import io.netty.buffer.ByteBuf;
-import java.util.Arrays;
 
 /** Collects a request body up to a size limit. Owned by the event loop of the exchange. */
 public abstract class BodyAggregator implements ExchangeListener {
-    private static final int FIRST_BYTES = 1024;
-
     private final HttpServerExchange exchange;
     private final int maxBytes;
-    private byte[] collected = new byte[0];
-    private int size;
+    private final ReceiveBuffer collected = new ReceiveBuffer();
     private boolean tooLarge;
 
     protected BodyAggregator(HttpServerExchange exchange, int maxBytes) {
@@ -32,35 +29,23 @@ public abstract class BodyAggregator implements ExchangeListener {
         if (tooLarge) {
             return;
         }
-        long announced = exchange.contentLength();
-        long length = Math.max((long) size + bytes.readableBytes(), announced);
+        long length = Math.max((long) collected.size() + bytes.readableBytes(), exchange.contentLength());
         if (length > maxBytes) {
             tooLarge = true;
-            discard();
+            collected.release();
+            exchange.setBufferedBytes(0);
             onTooLarge(length);
             return;
         }
-        int added = bytes.readableBytes();
-        if (collected.length - size < added) {
-            long newCapacity = Math.max(FIRST_BYTES, Math.max((long) size + added, 2L * collected.length));
-            collected = Arrays.copyOf(collected, (int) Math.min(announced > 0 ? length : maxBytes, newCapacity));
-        }
-        bytes.readBytes(collected, size, added);
-        size += added;
-        exchange.setBufferedBytes(collected.length);
-    }
-
-    private void discard() {
-        collected = new byte[0];
-        exchange.setBufferedBytes(0);
+        collected.append(bytes, bytes.readableBytes());
+        exchange.setBufferedBytes(collected.heldBytes());
     }
 
     @Override
     public final void onEnd() {
         if (!tooLarge) {
-            byte[] body = size == collected.length ? collected : Arrays.copyOf(collected, size);
-            discard();
-            onBody(body);
+            exchange.setBufferedBytes(0);
+            onBody(collected.take());
         }
     }
 }

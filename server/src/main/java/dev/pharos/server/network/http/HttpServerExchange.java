@@ -45,6 +45,7 @@ public final class HttpServerExchange {
     // Netty's constants are in lower case, which scripts that search for headers don't expect.
     private static final String CONNECTION = "Connection";
     private static final int PARAMETER_BYTES = 200;
+    private static final int HEADER_BYTES = 140;
 
     /** A body up to this size is copied behind the head: the kernel sends one buffer faster than two. */
     private static final int MAX_COPIED_BYTES = 16 * 1024;
@@ -186,7 +187,7 @@ public final class HttpServerExchange {
             last = body;
         }
         started = true;
-        ended = true;
+        markEnded();
         ctx.writeAndFlush(last).addListener(written -> onSent.run());
         connection.onResponseEnded();
     }
@@ -249,7 +250,7 @@ public final class HttpServerExchange {
     /** Ends a response that was started with {@link #startResponse}. */
     public void endResponse() {
         if (!ended) {
-            ended = true;
+            markEnded();
             detach(ctx.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));
             connection.onResponseEnded();
         }
@@ -257,7 +258,7 @@ public final class HttpServerExchange {
 
     /** Aborts the response by closing the connection, so that the client notices that it is incomplete. */
     public void abort() {
-        ended = true;
+        markEnded();
         detach(ctx.close());
     }
 
@@ -292,9 +293,15 @@ public final class HttpServerExchange {
 
     /** Switches the connection to another protocol instead of responding. Call it only after the body has ended. */
     public void upgrade(ProtocolUpgrade upgrade) {
-        ended = true;
+        markEnded();
         started = true;
         connection.switchProtocol(upgrade, request);
+    }
+
+    /** The exchange stays until the rest of the body has arrived, so it must not keep the listener's buffers. */
+    private void markEnded() {
+        ended = true;
+        listener = ExchangeListener.IGNORING;
     }
 
     private void completeHeaders(int status, Map<String, String> headers) {
@@ -327,7 +334,9 @@ public final class HttpServerExchange {
     // Methods for the connection.
 
     void setListener(ExchangeListener listener) {
-        this.listener = listener;
+        if (!ended) {
+            this.listener = listener;
+        }
     }
 
     ExchangeListener listener() {
@@ -348,13 +357,15 @@ public final class HttpServerExchange {
 
     /** The memory that the body and a long head use until the exchange is over. */
     long bufferedBytes() {
-        return ended ? 0 : bufferedBytes + headBytes();
+        return (ended ? 0 : bufferedBytes) + headBytes();
     }
 
-    /** About how much memory the head uses. A short parameter takes much more as objects than as text. */
+    /** About how much memory the head uses. A short parameter or header takes much more as objects than as text. */
     public long headBytes() {
         long text = request.decoderResult() instanceof HttpMessageDecoderResult sizes ? 2L * sizes.totalSize() : 0;
-        return text + (long) PARAMETER_BYTES * head.query().count();
+        return text
+                + (long) PARAMETER_BYTES * head.query().count()
+                + (long) HEADER_BYTES * request.headers().size();
     }
 
     boolean hasBody() {

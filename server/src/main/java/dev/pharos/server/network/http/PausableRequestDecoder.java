@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * decoded ones would use many times the memory. Owned by the event loop of the channel.
  */
 final class PausableRequestDecoder extends HttpRequestDecoder {
-    /** Worst-case memory for each byte of a decoded head. */
-    private static final int HEAD_WEIGHT = 16;
+    /** Worst-case memory for each byte of a decoded head. A line of five bytes becomes 144 bytes of objects. */
+    private static final int HEAD_WEIGHT = 32;
 
     /** The limit of Go's server for chunk extensions and the like, beyond what the content justifies. */
     private static final int MAX_CHUNK_OVERHEAD = 16 * 1024;
@@ -39,6 +39,9 @@ final class PausableRequestDecoder extends HttpRequestDecoder {
 
     /** Bytes between the pieces of a chunked body that aren't content. */
     private long chunkOverhead;
+
+    /** An upper bound of the longest line so far. The line buffer of the superclass grows, but never shrinks. */
+    private int longestLine;
 
     private boolean isInBody;
 
@@ -78,7 +81,18 @@ final class PausableRequestDecoder extends HttpRequestDecoder {
         super.decode(ctx, buffer, out);
         int consumed = before - buffer.readableBytes();
         unfinishedBytes = out.isEmpty() ? unfinishedBytes + consumed : 0;
+        longestLine = Math.max(longestLine, consumed - contentBytes(out));
         limitChunkOverhead(consumed, out);
+    }
+
+    private static int contentBytes(List<Object> parts) {
+        int bytes = 0;
+        for (Object part : parts) {
+            if (part instanceof HttpContent content) {
+                bytes += content.content().readableBytes();
+            }
+        }
+        return bytes;
     }
 
     /** Rejects bodies that consist mainly of chunk extensions: each byte of content would cost thousands of others. */
@@ -122,11 +136,14 @@ final class PausableRequestDecoder extends HttpRequestDecoder {
 
     /** Discards all buffered and future data. */
     void discardRest() {
+        if (discarding) {
+            return;
+        }
         discarding = true;
         unfinishedBytes = 0;
         isEnabled = false;
         setEnabled(true);
-        discardPartialHead();
+        releaseHeadAndLineBuffer();
     }
 
     /** Bytes discarded since {@link #discardRest}. */
@@ -135,15 +152,25 @@ final class PausableRequestDecoder extends HttpRequestDecoder {
     }
 
     /** A reset takes effect only at the next call of decode, and the client may never send anything again. */
-    private void discardPartialHead() {
+    private void releaseHeadAndLineBuffer() {
         ChannelHandlerContext ctx = context;
         if (ctx != null) {
             reset();
             try {
                 super.decode(ctx, Unpooled.EMPTY_BUFFER, new ArrayList<>());
+                super.handlerRemoved0(ctx);
             } catch (Exception broken) {
                 ctx.fireExceptionCaught(broken);
             }
+        }
+    }
+
+    /** The superclass releases its line buffer here, which must happen only once. */
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext ctx) throws Exception {
+        context = null;
+        if (!discarding) {
+            super.handlerRemoved0(ctx);
         }
     }
 
@@ -162,9 +189,11 @@ final class PausableRequestDecoder extends HttpRequestDecoder {
         return isEnabled && !discarding && (unfinishedBytes > 0 || undecodedBytes() > 0);
     }
 
-    /** The memory used by data that isn't decoded completely. */
+    /** The memory used by the line buffer and by data that isn't decoded completely. */
     long heldBytes() {
-        return (undecodedBytes() == 0 ? 0 : internalBuffer().capacity()) + (long) HEAD_WEIGHT * unfinishedBytes;
+        int undecoded = undecodedBytes() == 0 ? 0 : internalBuffer().capacity();
+        int lineBuffer = 2 * Integer.highestOneBit(longestLine);
+        return undecoded + lineBuffer + (long) HEAD_WEIGHT * unfinishedBytes;
     }
 
     /** If nothing was decoded, the superclass would request another read, which is wrong during a pause. */

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.api.http.TestHttpServer;
 import dev.pharos.server.network.RawConnection;
+import dev.pharos.server.network.limits.ReceiveBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -18,9 +20,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @Timeout(60)
 class HttpConnectionTest {
@@ -33,6 +38,7 @@ class HttpConnectionTest {
     private final AtomicLong answered = new AtomicLong();
     private final AtomicLong flooded = new AtomicLong();
     private final CountDownLatch bufferFull = new CountDownLatch(1);
+    private final ReceiveBudget budget = new ReceiveBudget(64 << 20);
     private final TestHttpServer server = new TestHttpServer(this::begin);
 
     @AfterEach
@@ -301,11 +307,48 @@ class HttpConnectionTest {
                 RawConnection large = server.connect()) {
             String head = "POST /any HTTP/1.1\r\nHost: x\r\nContent-Length: 60000000\r\n\r\n";
             small.send(head).send(new byte[10_000_000]);
-            large.send(head).send(new byte[55_000_000]);
+            large.send(head).send(new byte[59_000_000]);
             assertThat(large.readToEnd()).startsWith("HTTP/1.1 503 Service Unavailable");
             small.send(new byte[50_000_000]);
             assertThat(small.readThrough("\r\n")).startsWith("HTTP/1.1 204");
         }
+    }
+
+    static Stream<String> requestsThatLeaveMemoryBehind() {
+        String rest = " HTTP/1.1\r\nHost: x\r\n";
+        String missingBody = "Content-Length: 1\r\n\r\n";
+        String chunked = "POST /any" + rest + "Transfer-Encoding: chunked\r\n\r\n";
+        return Stream.of(
+                "GET /?" + "a=b&".repeat(100) + rest + missingBody,
+                "GET /" + rest + "a:b\r\n".repeat(90) + missingBody,
+                "GET /" + rest + "a:" + "b".repeat(12_000) + "\r\n\r\n",
+                chunked + "1;a=" + "b".repeat(12_000) + "\r\nx\r\n0\r\n\r\n",
+                chunked + "0\r\na:" + "b".repeat(12_000) + "\r\n\r\n");
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("requestsThatLeaveMemoryBehind")
+    void what_a_connection_keeps_after_the_response_is_counted(String request) {
+        assertThat(heldBytesAfter(request)).isGreaterThan(12_000);
+        assertThat(budget.heldBytes()).isZero();
+    }
+
+    @Test
+    void a_large_body_is_not_counted_after_the_response() {
+        assertThat(heldBytesAfter(
+                        "POST /any HTTP/1.1\r\nHost: x\r\nContent-Length: 99000\r\n\r\n" + "x".repeat(99_000)))
+                .isZero();
+    }
+
+    private long heldBytesAfter(String request) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        HttpConnection.install(channel.pipeline(), this::begin, budget);
+        channel.writeInbound(Unpooled.copiedBuffer(request, StandardCharsets.UTF_8));
+        long held = budget.heldBytes();
+        assertThat(channel.releaseOutbound()).as("the request was answered").isTrue();
+        channel.pipeline().firstContext().close().syncUninterruptibly();
+        channel.runPendingTasks();
+        return held;
     }
 
     private String answerTo(String bytes) throws Exception {

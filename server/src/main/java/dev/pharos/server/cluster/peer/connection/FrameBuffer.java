@@ -2,25 +2,19 @@ package dev.pharos.server.cluster.peer.connection;
 
 import dev.pharos.raft.codec.MalformedRecordException;
 import dev.pharos.raft.codec.ProtoReader;
+import dev.pharos.server.network.limits.ReceiveBuffer;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /** Collects the next field of a frame until it is complete. Owned by the decoder of the stream. */
 final class FrameBuffer {
-    private static final int MAX_RETAINED_BYTES = 256 * 1024;
-
-    private byte[] bytes = new byte[64];
+    private final ReceiveBuffer bytes = new ReceiveBuffer();
     private int expected;
-    private int size;
 
     /** Discards the previous field and expects one of this length. */
     void expect(int count) {
         expected = count;
-        size = 0;
-        if (bytes.length > MAX_RETAINED_BYTES && count <= MAX_RETAINED_BYTES) {
-            bytes = new byte[MAX_RETAINED_BYTES];
-        }
+        bytes.reset();
     }
 
     void expectLong() {
@@ -29,22 +23,16 @@ final class FrameBuffer {
 
     /** Takes missing bytes from the input and returns whether the field is complete. */
     boolean fill(ByteBuf in) {
-        int count = Math.min(expected - size, in.readableBytes());
-        if (bytes.length - size < count) {
-            long capacity = Math.min(expected, Math.max(size + (long) count, 2L * bytes.length));
-            bytes = Arrays.copyOf(bytes, (int) capacity);
-        }
-        in.readBytes(bytes, size, count);
-        size += count;
-        return size == expected;
+        bytes.append(in, Math.min(expected - bytes.size(), in.readableBytes()));
+        return bytes.size() == expected;
     }
 
     int firstByte() {
-        return bytes[0];
+        return bytes.array()[0];
     }
 
     long readLong() {
-        return ByteBuffer.wrap(bytes).getLong();
+        return ByteBuffer.wrap(bytes.array()).getLong();
     }
 
     /** Reads the field as the length of what follows. */
@@ -63,15 +51,18 @@ final class FrameBuffer {
     }
 
     ProtoReader reader() {
-        return new ProtoReader(bytes, 0, expected);
+        return new ProtoReader(bytes.array(), 0, expected);
     }
 
-    /** The number of bytes collected of an incomplete field. */
+    /**
+     * The memory that an incomplete field uses. Room that is left from earlier fields counts only as far as this field
+     * could have caused it, so that an idle stream is never evicted.
+     */
     int heldBytes() {
-        return size;
+        return Math.min(bytes.heldBytes(), 2 * bytes.size());
     }
 
     boolean isEmpty() {
-        return size == 0;
+        return bytes.size() == 0;
     }
 }

@@ -46,7 +46,7 @@ public final class SnapshotHeaderCodec {
         return complete;
     }
 
-    /** The number of bytes collected of an incomplete header. */
+    /** The memory that an incomplete header uses. */
     public int heldBytes() {
         return buffer.heldBytes();
     }

@@ -1,7 +1,9 @@
 package dev.pharos.server.network.http.json;
 
 import dev.pharos.server.network.http.json.ProtobufJsonReader.InvalidJsonException;
+import dev.pharos.server.network.limits.ReceiveBuffer;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -15,12 +17,14 @@ public final class JsonObjectSplitter {
     /** Larger buffers are released when they are empty. */
     private static final int KEPT_BYTES = 64 * 1024;
 
+    /** The beginning of an incomplete object. */
+    private final ReceiveBuffer incomplete = new ReceiveBuffer();
+
+    /** Holds the input that has not been scanned yet, from {@code start} to {@code end}. */
     private byte[] buffer = new byte[FIRST_BYTES];
+
     private int start;
     private int end;
-
-    /** Invariant: the bytes between start and this index are scanned and belong to the current object. */
-    private int scanned;
 
     private int depth;
     private boolean inString;
@@ -38,30 +42,33 @@ public final class JsonObjectSplitter {
     private void makeRoom(int added) {
         int kept = end - start;
         int needed = Math.addExact(kept, added);
-        byte[] newBuffer = needed > buffer.length / 2 ? new byte[Math.max(FIRST_BYTES, needed + needed / 2)] : buffer;
+        byte[] newBuffer = needed + kept > buffer.length ? new byte[Math.max(FIRST_BYTES, needed + kept / 2)] : buffer;
         System.arraycopy(buffer, start, newBuffer, 0, kept);
         buffer = newBuffer;
-        scanned -= start;
         start = 0;
         end = kept;
     }
 
     /** The bytes that were added but not returned yet. */
     public int bufferedBytes() {
-        return end - start;
+        return incomplete.size() + end - start;
     }
 
     /** The memory in use. */
     public int heldBytes() {
-        return buffer.length;
+        return incomplete.heldBytes() + buffer.length;
     }
 
     /** Discards all buffered data. */
     public void clear() {
+        incomplete.release();
+        releaseInput();
+    }
+
+    private void releaseInput() {
         buffer = new byte[0];
         start = 0;
         end = 0;
-        scanned = 0;
     }
 
     /**
@@ -81,18 +88,18 @@ public final class JsonObjectSplitter {
                         "invalid character " + quoted(buffer[start]) + " looking for beginning of object");
             }
         }
-        while (scanned < end) {
-            scan(buffer[scanned++]);
+        int first = start;
+        while (start < end) {
+            scan(buffer[start++]);
             if (depth == 0) {
-                String object = new String(buffer, start, scanned - start, StandardCharsets.UTF_8);
-                start = scanned;
-                if (start == end && buffer.length > KEPT_BYTES) {
-                    clear();
-                }
-                return Optional.of(object);
+                break;
             }
         }
-        return Optional.empty();
+        incomplete.append(Unpooled.wrappedBuffer(buffer).readerIndex(first), start - first);
+        if (start == end && buffer.length > KEPT_BYTES) {
+            releaseInput();
+        }
+        return depth == 0 ? Optional.of(new String(incomplete.take(), StandardCharsets.UTF_8)) : Optional.empty();
     }
 
     private void scan(byte next) {
@@ -114,7 +121,6 @@ public final class JsonObjectSplitter {
         while (start < end && isSpace(buffer[start])) {
             start++;
         }
-        scanned = start;
     }
 
     private static boolean isSpace(byte character) {

@@ -48,6 +48,15 @@ class JsonObjectSplitterTest {
     }
 
     @Test
+    void a_large_incomplete_object_uses_little_more_memory_than_its_length() {
+        String beginning = "{" + " ".repeat(3_000_000);
+        assertThat(feed(beginning)).isEmpty();
+        assertThat(splitter.next()).isEmpty();
+        assertThat(splitter.heldBytes()).isBetween(3_000_000, 3_300_000);
+        assertThat(feed("}{}")).containsExactly(beginning + "}", "{}");
+    }
+
+    @Test
     void other_input_is_an_error_permanently() {
         assertThat(feed("{} ")).hasSize(1);
         assertThatThrownBy(() -> feed("nonsense")).isInstanceOf(InvalidJsonException.class);
