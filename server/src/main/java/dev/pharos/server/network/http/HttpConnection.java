@@ -130,8 +130,16 @@ public final class HttpConnection extends ChannelDuplexHandler {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
-        account =
-                budget.open(ctx.channel(), () -> reject(ctx, "503 Service Unavailable: too many incomplete requests"));
+        account = budget.open(ctx.channel(), () -> evict(ctx));
+    }
+
+    /** An idle client gets no error, because it would take that for the response to its next request. */
+    private void evict(ChannelHandlerContext ctx) {
+        if (exchange != null || decoder.isInsideHead()) {
+            reject(ctx, "503 Service Unavailable: too many incomplete requests");
+        } else if (!lingering) {
+            linger(ctx);
+        }
     }
 
     private void onRead() {

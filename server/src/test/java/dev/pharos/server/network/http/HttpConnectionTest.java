@@ -3,8 +3,10 @@ package dev.pharos.server.network.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.api.http.TestHttpServer;
+import dev.pharos.server.network.ListenerProtocols;
 import dev.pharos.server.network.RawConnection;
 import dev.pharos.server.network.limits.ReceiveBudget;
+import dev.pharos.testkit.await.Await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -338,6 +340,21 @@ class HttpConnectionTest {
         assertThat(heldBytesAfter(
                         "POST /any HTTP/1.1\r\nHost: x\r\nContent-Length: 99000\r\n\r\n" + "x".repeat(99_000)))
                 .isZero();
+    }
+
+    @Test
+    void an_idle_connection_is_evicted_without_a_response() throws Exception {
+        TestHttpServer limited = new TestHttpServer(
+                ListenerProtocols.httpOnly(pipeline -> HttpConnection.install(pipeline, this::begin, budget)));
+        try (RawConnection idle = limited.connect()) {
+            idle.send("GET /done HTTP/1.1\r\nHost: x\r\na:" + "b".repeat(12_000) + "\r\n\r\n")
+                    .readThrough("/done");
+            Await.until(() -> budget.heldBytes() > 0);
+            budget.memory().evictDownTo(0);
+            assertThat(idle.readToEnd()).isEmpty();
+        } finally {
+            limited.close();
+        }
     }
 
     private long heldBytesAfter(String request) {
