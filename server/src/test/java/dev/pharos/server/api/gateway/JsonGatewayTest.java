@@ -403,10 +403,16 @@ class JsonGatewayTest {
     void an_evicted_websocket_is_closed_although_its_client_does_not_read() {
         EmbeddedChannel socket = new EmbeddedChannel();
         router.pipeline(new ReceiveBudget(10_000)).install(socket.pipeline());
-        socket.writeInbound(Unpooled.copiedBuffer(
-                "GET /v3/watch HTTP/1.1\r\nHost: x\r\nConnection: upgrade\r\nUpgrade: websocket\r\n"
-                        + "Sec-WebSocket-Key: abc\r\nSec-WebSocket-Version: 13\r\n\r\n",
-                StandardCharsets.UTF_8));
+        String upgrade = """
+                GET /v3/watch HTTP/1.1\r
+                Host: x\r
+                Connection: upgrade\r
+                Upgrade: websocket\r
+                Sec-WebSocket-Key: abc\r
+                Sec-WebSocket-Version: 13\r
+                \r
+                """;
+        socket.writeInbound(Unpooled.copiedBuffer(upgrade, StandardCharsets.UTF_8));
         assertThat(services.watch.open()).isOne();
         socket.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
             @Override
