@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.runtime.budget.FieldCount;
+import dev.pharos.runtime.budget.UnreadBytesLimit;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.FairBudget;
@@ -25,7 +26,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Error;
@@ -49,9 +49,6 @@ final class CallLimits implements ServerInterceptor {
     private static final int WAITING_CALL_BYTES = 4 * 1024;
     private static final int FRAME_OVERHEAD_BYTES = 256;
     private static final int MAX_OPERATIONS = 10_000;
-
-    /** What a client may leave unread besides responses, which have flow control: rejections and acknowledgements. */
-    private static final int MAX_UNREAD_BYTES = 4 << 20;
 
     private final ChargedCall.Budgets budgets;
     private final FairBudget connectionMemory;
@@ -94,15 +91,7 @@ final class CallLimits implements ServerInterceptor {
                 }
             }
         });
-        connection.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
-            @Override
-            public void channelReadComplete(ChannelHandlerContext ctx) {
-                ctx.fireChannelReadComplete();
-                if (connection.bytesBeforeWritable() > MAX_UNREAD_BYTES) {
-                    abort(connection);
-                }
-            }
-        });
+        UnreadBytesLimit.install(connection, connectionMemory);
     }
 
     private static void reset(Channel connection, GrpcHttp2ConnectionHandler grpc, Http2Stream stream) {
@@ -113,10 +102,9 @@ final class CallLimits implements ServerInterceptor {
         }
     }
 
-    /** Bypasses gRPC, which would wait for the client to read. */
     private static void abort(@Nullable Channel connection) {
         if (connection != null) {
-            connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
+            UnreadBytesLimit.abort(connection);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.pharos.server.network;
 
 import dev.pharos.runtime.budget.FairReadHandler;
+import dev.pharos.runtime.budget.UnreadBytesLimit;
 import dev.pharos.server.config.ServerOptions.ServiceOptions.KeepAliveOptions;
 import dev.pharos.server.network.ListenerGroup.BoundListener;
 import dev.pharos.wire.internal.GrpcRejection;
@@ -19,6 +20,7 @@ import io.grpc.netty.InternalNettyServerCredentials;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.util.AsciiString;
@@ -203,10 +205,11 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
 
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-            return new ProtocolSniffer(() -> newGrpcHandler(grpc), http, options.protocolTimeout());
+            return new ProtocolSniffer(connection -> newGrpcHandler(connection, grpc), http, options.protocolTimeout());
         }
 
-        private ChannelHandler newGrpcHandler(GrpcHttp2ConnectionHandler grpc) {
+        private ChannelHandler newGrpcHandler(Channel connection, GrpcHttp2ConnectionHandler grpc) {
+            UnreadBytesLimit.install(connection, options.budget().memory());
             InboundMessageLimiter.installIn(grpc, options, streamingPaths);
             GrpcRequestFilter.installIn(grpc, limits.rejectionMemory());
             return new FairReadHandler(plaintext.newHandler(grpc), floods, System::nanoTime);

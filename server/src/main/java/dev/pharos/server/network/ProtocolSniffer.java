@@ -8,6 +8,7 @@ import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalWriteBufferingAndExceptionHandlerUtils;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -22,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +33,12 @@ import org.jspecify.annotations.Nullable;
 final class ProtocolSniffer extends ByteToMessageDecoder {
     private static final ProtocolNegotiationEvent NEGOTIATION_START = InternalProtocolNegotiationEvent.getDefault();
 
-    private final Supplier<ChannelHandler> grpc;
+    private final Function<Channel, ChannelHandler> grpc;
     private final Optional<HttpConnectionGroup> http;
     private final Duration timeout;
     private @Nullable ScheduledFuture<?> timeoutTask;
 
-    ProtocolSniffer(Supplier<ChannelHandler> grpc, Optional<HttpConnectionGroup> http, Duration timeout) {
+    ProtocolSniffer(Function<Channel, ChannelHandler> grpc, Optional<HttpConnectionGroup> http, Duration timeout) {
         this.grpc = grpc;
         this.http = http;
         this.timeout = timeout;
@@ -84,7 +85,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
     private void switchToGrpc(ChannelHandlerContext ctx) {
         ctx.pipeline().addBefore(ctx.name(), null, new WriteConsolidationHandler());
-        ctx.pipeline().addAfter(ctx.name(), null, grpc.get());
+        ctx.pipeline().addAfter(ctx.name(), null, grpc.apply(ctx.channel()));
         ctx.fireUserEventTriggered(negotiationStart(ctx.pipeline().get(SslHandler.class)));
         ctx.pipeline().remove(this);
     }

@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,22 @@ final class InboundMessageLimiterTest {
                 return headers.toString();
             }
         }
+    }
+
+    @Test
+    void rejections_that_the_client_does_not_read_are_counted() throws Exception {
+        WireBytes requests = new WireBytes().http2();
+        for (int stream = 1; stream < 200_000; stream += 2) {
+            WireBytes headers =
+                    new WireBytes().header(":method", "POST").header("content-type", stream + "~".repeat(100));
+            requests.frame(WireBytes.HEADERS, WireBytes.END_HEADERS | WireBytes.END_STREAM, stream, headers.bytes());
+        }
+        try (RawConnection connection = new RawConnection(listener.port())) {
+            // The server stops reading, so this thread ends only when the connection is closed.
+            new Thread(new FutureTask<>(() -> connection.send(requests.bytes()))).start();
+            Await.until(() -> budget.heldBytes() > 0);
+        }
+        Await.until(() -> budget.heldBytes() == 0);
     }
 
     @Test

@@ -1,0 +1,65 @@
+package dev.pharos.runtime.budget;
+
+import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Tenant;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+
+/**
+ * Charges an HTTP/2 connection for unsent frames that flow control does not limit, such as rejections. With header
+ * compression, a request of a few bytes can cause a rejection of several kilobytes. When the budget is exceeded, the
+ * connections that hold the most are closed. Owned by the event loop of the connection.
+ */
+public final class UnreadBytesLimit extends ChannelDuplexHandler {
+    /** Large responses, which have their own budgets, queue up to this much on a slow network. */
+    private static final int UNCOUNTED_BYTES = 64 * 1024;
+
+    /** Each unsent rejection also keeps the objects of its stream. */
+    private static final int WEIGHT = 4;
+
+    private final FairBudget memory;
+    private final Account account;
+    private long chargedBytes;
+
+    private UnreadBytesLimit(Channel connection, FairBudget memory) {
+        this.memory = memory;
+        this.account = memory.open(Tenant.of(connection.remoteAddress())).evictableBy(() -> abort(connection));
+        connection.closeFuture().addListener(closed -> account.close());
+    }
+
+    public static void install(Channel connection, FairBudget memory) {
+        connection.pipeline().addFirst(new UnreadBytesLimit(connection, memory));
+    }
+
+    /** Closes a connection without involving gRPC, which would wait for the client to read. Thread-safe. */
+    public static void abort(Channel connection) {
+        connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext ctx) {
+        ctx.flush();
+        updateCharge(ctx.channel());
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (ctx.channel().isWritable()) {
+            updateCharge(ctx.channel());
+        }
+        ctx.fireChannelWritabilityChanged();
+    }
+
+    private void updateCharge(Channel connection) {
+        long unsent = connection.bytesBeforeWritable();
+        boolean isClosing = unsent == Long.MAX_VALUE;
+        long bytes = isClosing ? 0 : WEIGHT * Math.max(0, unsent - UNCOUNTED_BYTES);
+        if (bytes != chargedBytes) {
+            account.charge(bytes - chargedBytes);
+            chargedBytes = bytes;
+            memory.evictDownTo(memory.capacityBytes());
+        }
+    }
+}
