@@ -166,6 +166,18 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
             writeBuffer(ctx);
         }
 
+        /** A buffer may wait for long behind unsent data, and the limits for such data count only its content. */
+        private static ByteBuf trimIfQueued(Channel channel, ByteBuf combined) {
+            boolean hasUnsentData =
+                    channel.bytesBeforeUnwritable() < channel.config().getWriteBufferHighWaterMark();
+            if (!hasUnsentData || combined.readableBytes() > BUFFER_BYTES - SMALL_BYTES) {
+                return combined;
+            }
+            ByteBuf trimmed = combined.copy();
+            combined.release();
+            return trimmed;
+        }
+
         private void writeBuffer(ChannelHandlerContext ctx) {
             ByteBuf combined = buffer;
             if (combined == null) {
@@ -174,7 +186,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
             buffer = null;
             List<ChannelPromise> pending = promises;
             promises = new ArrayList<>(pending.size());
-            ctx.write(combined).addListener(written -> {
+            ctx.write(trimIfQueued(ctx.channel(), combined)).addListener(written -> {
                 if (written.isSuccess()) {
                     pending.forEach(ChannelPromise::trySuccess);
                 } else {

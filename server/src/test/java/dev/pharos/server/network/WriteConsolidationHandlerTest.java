@@ -88,4 +88,16 @@ final class WriteConsolidationHandlerTest {
         }
         return buffer;
     }
+
+    @Test
+    void a_short_write_behind_unsent_data_does_not_keep_a_large_buffer() {
+        EmbeddedChannel slow = new EmbeddedChannel(new ProtocolSniffer.WriteConsolidationHandler());
+        slow.writeOutbound(Unpooled.wrappedBuffer(new byte[2_000]), Unpooled.wrappedBuffer(new byte[] {1, 2, 3}));
+        slow.<ByteBuf>readOutbound().release();
+
+        ByteBuf queued = slow.readOutbound();
+        assertThat(queued.capacity()).isEqualTo(3);
+        assertThat(queued.readMedium()).isEqualTo(0x010203);
+        queued.release();
+    }
 }
