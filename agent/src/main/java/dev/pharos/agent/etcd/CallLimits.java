@@ -52,12 +52,14 @@ final class CallLimits implements ServerInterceptor {
 
     private final ChargedCall.Budgets budgets;
     private final FairBudget connectionMemory;
+    private final FairBudget rejectionMemory;
     private final EventLoop loop;
     private final Map<SocketAddress, Channel> connections = new HashMap<>();
 
     CallLimits(AgentMemoryPlan memory, int maxRequestBytes, EventLoop loop) {
         this.loop = loop;
         this.connectionMemory = memory.endpointConnections();
+        this.rejectionMemory = memory.endpointRejections();
         this.budgets = new ChargedCall.Budgets(
                 memory.endpointCalls(maxRequestBytes),
                 memory.endpointBuffers(),
@@ -91,7 +93,7 @@ final class CallLimits implements ServerInterceptor {
                 }
             }
         });
-        UnreadBytesLimit.install(connection, connectionMemory);
+        UnreadBytesLimit.install(connection, rejectionMemory, own::tenant);
     }
 
     private static void reset(Channel connection, GrpcHttp2ConnectionHandler grpc, Http2Stream stream) {

@@ -140,6 +140,11 @@ public final class AgentMemoryPlan implements AutoCloseable {
         return new FairBudget(Math.min(HEAP / 4, 4 * CALL_BYTES));
     }
 
+    /** Unread rejections and acknowledgements of the etcd endpoint, which are mostly in direct memory, too. */
+    public FairBudget endpointRejections() {
+        return new FairBudget(HEAP / 8);
+    }
+
     @Override
     public void close() {
         timer.shutdownNow();

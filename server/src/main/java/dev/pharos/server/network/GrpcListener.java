@@ -4,6 +4,7 @@ import dev.pharos.runtime.budget.FairReadHandler;
 import dev.pharos.runtime.budget.UnreadBytesLimit;
 import dev.pharos.server.config.ServerOptions.ServiceOptions.KeepAliveOptions;
 import dev.pharos.server.network.ListenerGroup.BoundListener;
+import dev.pharos.server.network.limits.ConnectionActivity;
 import dev.pharos.wire.internal.GrpcRejection;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
@@ -209,7 +210,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
         }
 
         private ChannelHandler newGrpcHandler(Channel connection, GrpcHttp2ConnectionHandler grpc) {
-            UnreadBytesLimit.install(connection, options.budget().memory());
+            UnreadBytesLimit.install(connection, options.budget().memory(), ConnectionActivity.of(connection)::tenant);
             InboundMessageLimiter.installIn(grpc, options, streamingPaths);
             GrpcRequestFilter.installIn(grpc, limits.rejectionMemory());
             return new FairReadHandler(plaintext.newHandler(grpc), floods, System::nanoTime);

@@ -6,6 +6,7 @@ import dev.pharos.wire.internal.Tenant;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import java.util.function.Supplier;
 
 /**
  * Charges an HTTP/2 connection for unsent frames that flow control does not limit, such as rejections. With header
@@ -20,17 +21,24 @@ public final class UnreadBytesLimit extends ChannelDuplexHandler {
     private static final int WEIGHT = 4;
 
     private final FairBudget memory;
+    private final Supplier<Tenant> tenant;
     private final Account account;
     private long chargedBytes;
 
-    private UnreadBytesLimit(Channel connection, FairBudget memory) {
+    private UnreadBytesLimit(Channel connection, FairBudget memory, Supplier<Tenant> tenant) {
         this.memory = memory;
-        this.account = memory.open(Tenant.of(connection.remoteAddress())).evictableBy(() -> abort(connection));
+        this.tenant = tenant;
+        this.account = memory.open(tenant.get()).evictableBy(() -> abort(connection));
         connection.closeFuture().addListener(closed -> account.close());
     }
 
-    public static void install(Channel connection, FairBudget memory) {
-        connection.pipeline().addFirst(new UnreadBytesLimit(connection, memory));
+    /**
+     * Starts to charge a connection, whose tenant may change.
+     *
+     * @param memory can stay full for a long time, so the admission of calls must not depend on it
+     */
+    public static void install(Channel connection, FairBudget memory, Supplier<Tenant> tenant) {
+        connection.pipeline().addFirst(new UnreadBytesLimit(connection, memory, tenant));
     }
 
     /** Closes a connection without involving gRPC, which would wait for the client to read. Thread-safe. */
@@ -57,6 +65,7 @@ public final class UnreadBytesLimit extends ChannelDuplexHandler {
         boolean isClosing = unsent == Long.MAX_VALUE;
         long bytes = isClosing ? 0 : WEIGHT * Math.max(0, unsent - UNCOUNTED_BYTES);
         if (bytes != chargedBytes) {
+            account.moveTo(tenant.get());
             account.charge(bytes - chargedBytes);
             chargedBytes = bytes;
             memory.evictDownTo(memory.capacityBytes());

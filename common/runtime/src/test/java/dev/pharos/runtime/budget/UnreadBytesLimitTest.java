@@ -3,6 +3,7 @@ package dev.pharos.runtime.budget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.Tenant;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -15,7 +16,7 @@ final class UnreadBytesLimitTest {
         private boolean isReading;
 
         Client(int unreadBytes) {
-            UnreadBytesLimit.install(this, memory);
+            UnreadBytesLimit.install(this, memory, () -> Tenant.of(remoteAddress()));
             writeOutbound(Unpooled.wrappedBuffer(new byte[unreadBytes]));
         }
 

@@ -57,7 +57,7 @@ public final class ConnectionActivity {
     }
 
     /** The tenant of the last call that named one; until then, an unidentified client at the client's address. */
-    Tenant tenant() {
+    public Tenant tenant() {
         return tenant;
     }
 
