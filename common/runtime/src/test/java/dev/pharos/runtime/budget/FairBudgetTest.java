@@ -75,6 +75,22 @@ class FairBudgetTest {
     }
 
     @Test
+    void an_evicted_account_stays_evicted_when_it_moves() {
+        List<String> evicted = new ArrayList<>();
+        Account account = budget.open(user("a")).evictableBy(() -> evicted.add("first"));
+        account.charge(2L * CAPACITY);
+        budget.evictDownTo(CAPACITY);
+
+        account.moveTo(user("b"));
+        budget.evictDownTo(CAPACITY);
+        account.close();
+        budget.open(user("b")).evictableBy(() -> evicted.add("second")).charge(CAPACITY + 1);
+        budget.evictDownTo(CAPACITY);
+
+        assertThat(evicted).containsExactly("first", "second");
+    }
+
+    @Test
     void closing_an_account_releases_everything_once() {
         Account account = budget.open(user("a"), 1);
         account.charge(2L * CAPACITY);

@@ -361,8 +361,10 @@ public final class FairBudget {
         public void moveTo(Tenant other) {
             synchronized (lock) {
                 long bytes = heldBytes;
+                boolean wasEvicted = isEvicted;
                 add(-bytes);
                 tenant = other;
+                isEvicted = wasEvicted;
                 add(bytes);
             }
         }
