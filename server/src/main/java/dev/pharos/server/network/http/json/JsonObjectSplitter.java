@@ -41,8 +41,9 @@ public final class JsonObjectSplitter {
 
     private void makeRoom(int added) {
         int kept = end - start;
-        int needed = Math.addExact(kept, added);
-        byte[] newBuffer = needed + kept > buffer.length ? new byte[Math.max(FIRST_BYTES, needed + kept / 2)] : buffer;
+        // The spare room keeps the total cost of copying linear.
+        int needed = Math.addExact(kept + kept / 2, added);
+        byte[] newBuffer = needed > buffer.length ? new byte[Math.max(FIRST_BYTES, needed)] : buffer;
         System.arraycopy(buffer, start, newBuffer, 0, kept);
         buffer = newBuffer;
         start = 0;
