@@ -126,9 +126,12 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
         private @Nullable ByteBuf buffer;
         private List<ChannelPromise> promises = new ArrayList<>();
 
+        /** Stops all copying until the next flush, because each failed allocation blocks for half a second. */
+        private boolean isMemoryExhausted;
+
         @Override
         public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-            if (!(message instanceof ByteBuf small) || small.readableBytes() > SMALL_BYTES) {
+            if (!(message instanceof ByteBuf small) || small.readableBytes() > SMALL_BYTES || isMemoryExhausted) {
                 writeBuffer(ctx);
                 ChannelFuture unused = ctx.write(message, promise);
                 return;
@@ -139,7 +142,13 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
                 target = null;
             }
             if (target == null) {
-                target = ctx.alloc().directBuffer(BUFFER_BYTES, BUFFER_BYTES);
+                try {
+                    target = ctx.alloc().directBuffer(BUFFER_BYTES, BUFFER_BYTES);
+                } catch (OutOfMemoryError exhausted) {
+                    isMemoryExhausted = true;
+                    ChannelFuture unused = ctx.write(small, promise);
+                    return;
+                }
                 buffer = target;
             }
             target.writeBytes(small);
@@ -152,6 +161,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
         @Override
         public void flush(ChannelHandlerContext ctx) {
             writeBuffer(ctx);
+            isMemoryExhausted = false;
             ctx.flush();
         }
 
@@ -167,15 +177,20 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
         }
 
         /** A buffer may wait for long behind unsent data, and the limits for such data count only its content. */
-        private static ByteBuf trimIfQueued(Channel channel, ByteBuf combined) {
+        private ByteBuf trimIfQueued(Channel channel, ByteBuf combined) {
             boolean hasUnsentData =
                     channel.bytesBeforeUnwritable() < channel.config().getWriteBufferHighWaterMark();
             if (!hasUnsentData || combined.readableBytes() > BUFFER_BYTES - SMALL_BYTES) {
                 return combined;
             }
-            ByteBuf trimmed = combined.copy();
-            combined.release();
-            return trimmed;
+            try {
+                ByteBuf trimmed = combined.copy();
+                combined.release();
+                return trimmed;
+            } catch (OutOfMemoryError exhausted) {
+                isMemoryExhausted = true;
+                return combined;
+            }
         }
 
         private void writeBuffer(ChannelHandlerContext ctx) {

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WriteConsolidationHandlerTest {
     private final EmbeddedChannel channel = new EmbeddedChannel(new WriteConsolidationHandler());
@@ -99,5 +101,26 @@ final class WriteConsolidationHandlerTest {
         assertThat(queued.capacity()).isEqualTo(3);
         assertThat(queued.readMedium()).isEqualTo(0x010203);
         queued.release();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void nothing_is_lost_or_leaked_when_direct_memory_runs_out(int failingWrite) {
+        FailingAllocator allocator = new FailingAllocator();
+        channel.config().setAllocator(allocator);
+        List<ByteBuf> pieces = List.of(bytes(1, 2_000), bytes(2, 3), bytes(3, 2_000), bytes(4, 3));
+        List<ChannelFuture> writes = new ArrayList<>();
+        for (ByteBuf piece : pieces) {
+            if (writes.size() == failingWrite) {
+                allocator.failAbove(0);
+            }
+            writes.add(channel.write(piece));
+        }
+        channel.flush();
+
+        assertThat(received()).hasSize(4_006).isSorted();
+        assertThat(writes.stream().allMatch(ChannelFuture::isSuccess)).isTrue();
+        assertThat(pieces).allMatch(piece -> piece.refCnt() == 0);
+        assertThat(allocator.isAllReleased()).isTrue();
     }
 }
