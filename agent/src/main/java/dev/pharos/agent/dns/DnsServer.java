@@ -3,6 +3,7 @@ package dev.pharos.agent.dns;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import dev.pharos.agent.dns.DnsResponder.Transport;
+import dev.pharos.runtime.budget.ConnectionCloser;
 import dev.pharos.wire.internal.EventLoopShutdown;
 import dev.pharos.wire.internal.Tenant;
 import io.netty.bootstrap.Bootstrap;
@@ -95,12 +96,10 @@ public final class DnsServer implements AutoCloseable {
                         // The timeout is behind the decoder, so only whole queries keep a connection open.
                         connection
                                 .pipeline()
-                                .addLast(
-                                        new LengthFieldBasedFrameDecoder(
-                                                DnsResponder.MAX_UDP_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES),
-                                        new LengthFieldPrepender(LENGTH_BYTES),
-                                        new ReadTimeoutHandler(TCP_IDLE_SECONDS),
-                                        new TcpHandler());
+                                .addLast(new LengthFieldBasedFrameDecoder(
+                                        DnsResponder.MAX_UDP_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES))
+                                .addLast(ConnectionCloser.closingOnFailure(new LengthFieldPrepender(LENGTH_BYTES)))
+                                .addLast(new ReadTimeoutHandler(TCP_IDLE_SECONDS), new TcpHandler());
                     }
                 });
     }

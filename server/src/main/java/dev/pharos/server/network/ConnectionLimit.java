@@ -2,6 +2,7 @@ package dev.pharos.server.network;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
+import dev.pharos.runtime.budget.ConnectionCloser;
 import dev.pharos.server.network.limits.ConnectionActivity;
 import dev.pharos.wire.internal.FairBudget;
 import io.netty.channel.Channel;
@@ -70,17 +71,12 @@ public final class ConnectionLimit {
             FairBudget.Account account = ConnectionActivity.of(connection).openAccount(memory);
             account.evictableBy(() -> {
                         onRejected.run();
-                        abort(connection);
+                        ConnectionCloser.abort(connection);
                     })
                     .charge(bytesPerConnection);
             connection.closeFuture().addListener(closed -> account.close());
         };
         return this;
-    }
-
-    /** Bypasses the handlers, which would wait for the rest of a request. */
-    private static void abort(Channel connection) {
-        connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
     }
 
     public int openConnections() {
@@ -189,7 +185,7 @@ public final class ConnectionLimit {
             onRejected.run();
             listener.config().setAutoRead(false);
             oldest.closeFuture().addListener(closed -> listener.config().setAutoRead(true));
-            abort(oldest);
+            ConnectionCloser.abort(oldest);
             return true;
         }
     }

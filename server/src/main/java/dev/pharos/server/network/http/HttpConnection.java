@@ -2,6 +2,7 @@ package dev.pharos.server.network.http;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import dev.pharos.runtime.budget.ConnectionCloser;
 import dev.pharos.runtime.budget.InvalidRequestThrottle;
 import dev.pharos.server.network.http.HttpServerExchange.ProtocolUpgrade;
 import dev.pharos.server.network.limits.ConnectionActivity;
@@ -120,11 +121,9 @@ public final class HttpConnection extends ChannelDuplexHandler {
      */
     public static void install(ChannelPipeline pipeline, RequestHandler handler, ReceiveBudget budget) {
         HttpConnection connection = new HttpConnection(handler, budget);
-        pipeline.addLast(
-                new IdleStateHandler(STALLED_SECONDS, 0, 0),
-                connection.decoder,
-                new BypassableResponseEncoder(),
-                connection);
+        pipeline.addLast(new IdleStateHandler(STALLED_SECONDS, 0, 0), connection.decoder)
+                .addLast(ConnectionCloser.closingOnFailure(new BypassableResponseEncoder()))
+                .addLast(connection);
     }
 
     @Override

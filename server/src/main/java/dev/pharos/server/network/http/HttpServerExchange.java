@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import dev.pharos.server.network.limits.ReceiveBudget;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -127,6 +128,11 @@ public final class HttpServerExchange {
         return ctx.executor();
     }
 
+    /** Allocates direct buffers. Its {@link OutOfMemoryError} does not end the process, so callers must handle it. */
+    public ByteBufAllocator allocator() {
+        return ctx.alloc();
+    }
+
     /** Runs a task on the event loop later. */
     public Future<?> schedule(Runnable task, Duration delay) {
         return ctx.executor().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
@@ -176,10 +182,16 @@ public final class HttpServerExchange {
         byte[] encodedHead = responseHeaders.encode(statusOf(status));
         int bodyBytes = allowsBody(status) ? body.readableBytes() : 0;
         int copiedBytes = bodyBytes <= MAX_COPIED_BYTES ? bodyBytes : 0;
-        ByteBuf last = ctx.alloc()
-                .ioBuffer(encodedHead.length + copiedBytes)
-                .writeBytes(encodedHead)
-                .writeBytes(body, body.readerIndex(), copiedBytes);
+        ByteBuf last;
+        try {
+            last = ctx.alloc().ioBuffer(encodedHead.length + copiedBytes);
+        } catch (OutOfMemoryError exhausted) {
+            body.release();
+            onSent.run();
+            abort();
+            return;
+        }
+        last.writeBytes(encodedHead).writeBytes(body, body.readerIndex(), copiedBytes);
         if (copiedBytes == bodyBytes) {
             body.release();
         } else {

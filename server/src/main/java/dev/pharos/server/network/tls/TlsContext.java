@@ -1,5 +1,6 @@
 package dev.pharos.server.network.tls;
 
+import dev.pharos.runtime.budget.ConnectionCloser;
 import dev.pharos.server.config.SecurityOptions.TlsClientAuth;
 import dev.pharos.server.config.SecurityOptions.TlsFiles;
 import dev.pharos.server.config.SecurityOptions.TlsPolicy;
@@ -179,7 +180,7 @@ public final class TlsContext implements AutoCloseable {
         if (material.latest().isRevoked(CertificateNames.peerChain(session))) {
             reportRejection(channel, "the certificate of \"" + CertificateNames.commonName(session) + "\" was revoked");
             // Bypasses the handlers, which would wait for the end of watches.
-            channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
+            ConnectionCloser.abort(channel);
         }
     }
 

@@ -1,8 +1,10 @@
 package dev.pharos.server.network.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.pharos.server.api.http.TestHttpServer;
+import dev.pharos.server.network.FailingAllocator;
 import dev.pharos.server.network.ListenerProtocols;
 import dev.pharos.server.network.RawConnection;
 import dev.pharos.server.network.limits.ReceiveBudget;
@@ -366,6 +368,66 @@ class HttpConnectionTest {
         channel.pipeline().firstContext().close().syncUninterruptibly();
         channel.runPendingTasks();
         return held;
+    }
+
+    private HttpServerExchange exchangeWith(FailingAllocator allocator) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        channel.config().setAllocator(allocator);
+        HttpConnection.install(channel.pipeline(), this::begin, budget);
+        channel.writeInbound(Unpooled.copiedBuffer("GET /later HTTP/1.1\r\nHost: x\r\n\r\n", StandardCharsets.UTF_8));
+        return later.remove();
+    }
+
+    @Test
+    void a_stream_does_not_continue_after_a_part_that_could_not_be_written() {
+        FailingAllocator allocator = new FailingAllocator();
+        HttpServerExchange exchange = exchangeWith(allocator);
+        exchange.startResponse(200, Map.of());
+
+        allocator.failAbove(0);
+        exchange.write(Unpooled.copiedBuffer("lost", StandardCharsets.UTF_8));
+
+        assertThat(exchange.isConnected()).isFalse();
+        assertThat(gone.getCount()).isZero();
+    }
+
+    @Test
+    void nothing_takes_the_place_of_a_part_that_the_transport_could_not_copy() throws Exception {
+        FailingAllocator allocator = new FailingAllocator();
+        allocator.failAbove(20_000);
+        TestHttpServer exhausted = new TestHttpServer(ListenerProtocols.httpOnly(pipeline -> {
+            pipeline.channel().config().setAllocator(allocator);
+            HttpConnection.install(pipeline, this::begin, budget);
+        }));
+        try (RawConnection client = exhausted.connect()) {
+            client.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
+            HttpServerExchange exchange = later.take();
+            exchange.executor().execute(() -> {
+                exchange.startResponse(200, Map.of());
+                exchange.write(Unpooled.wrappedBuffer(new byte[100_000]));
+                exchange.write(Unpooled.copiedBuffer("next", StandardCharsets.UTF_8));
+            });
+
+            client.readThrough("\r\n\r\n");
+            assertThat(client.readToEnd()).isEmpty();
+        } finally {
+            exhausted.close();
+        }
+    }
+
+    @Test
+    void a_response_without_direct_memory_is_released_and_closes_the_connection() {
+        FailingAllocator allocator = new FailingAllocator();
+        HttpServerExchange exchange = exchangeWith(allocator);
+        CompleteHttpResponse response = CompleteHttpResponse.of(200, CompleteHttpResponse.TEXT, "lost");
+
+        allocator.failAbove(0);
+        assertThatCode(() -> exchange.respond(response, answered::incrementAndGet))
+                .doesNotThrowAnyException();
+
+        assertThat(exchange.isConnected()).isFalse();
+        assertThat(response.body().refCnt()).isZero();
+        assertThat(answered).hasValue(1);
     }
 
     private String answerTo(String bytes) throws Exception {

@@ -1,5 +1,6 @@
 package dev.pharos.server.cluster.peer.connection;
 
+import dev.pharos.runtime.budget.ConnectionCloser;
 import dev.pharos.server.network.EventLoops;
 import dev.pharos.server.network.tls.TlsContext;
 import io.netty.bootstrap.Bootstrap;
@@ -73,9 +74,9 @@ public final class PeerDialer implements AutoCloseable {
                             channel.pipeline().addLast(tls.newClientHandler(channel, url.host(), url.port()));
                         }
                         channel.pipeline()
+                                .addLast(new ReadTimeoutHandler(timeout.toNanos(), TimeUnit.NANOSECONDS))
+                                .addLast(ConnectionCloser.closingOnFailure(new HttpRequestEncoder()))
                                 .addLast(
-                                        new ReadTimeoutHandler(timeout.toNanos(), TimeUnit.NANOSECONDS),
-                                        new HttpRequestEncoder(),
                                         new HttpResponseDecoder(
                                                 new HttpDecoderConfig().setMaxChunkSize(MAX_CHUNK_BYTES)),
                                         handler);
