@@ -5,6 +5,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import com.google.protobuf.Descriptors.Descriptor;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.runtime.budget.ChargedCall;
+import dev.pharos.runtime.budget.ConnectionCloser;
 import dev.pharos.runtime.budget.FieldCount;
 import dev.pharos.runtime.budget.UnreadBytesLimit;
 import dev.pharos.wire.error.ErrorExplanation;
@@ -34,6 +35,7 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.io.ByteArrayInputStream;
+import java.lang.System.Logger.Level;
 import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * tell which user a token stands for. Owned by the event loop.
  */
 final class CallLimits implements ServerInterceptor {
+    private static final System.Logger LOG = System.getLogger(CallLimits.class.getName());
     private static final int CONNECTION_BYTES = 10 * 1024;
     private static final int WAITING_CALL_BYTES = 4 * 1024;
     private static final int FRAME_OVERHEAD_BYTES = 256;
@@ -93,7 +96,11 @@ final class CallLimits implements ServerInterceptor {
                 }
             }
         });
-        UnreadBytesLimit.install(connection, rejectionMemory, own::tenant);
+        UnreadBytesLimit.install(
+                connection,
+                rejectionMemory,
+                own::tenant,
+                bytes -> LOG.log(Level.DEBUG, "disconnected {0}, which does not read its responses", client));
     }
 
     private static void reset(Channel connection, GrpcHttp2ConnectionHandler grpc, Http2Stream stream) {
@@ -106,7 +113,7 @@ final class CallLimits implements ServerInterceptor {
 
     private static void abort(@Nullable Channel connection) {
         if (connection != null) {
-            UnreadBytesLimit.abort(connection);
+            ConnectionCloser.abort(connection);
         }
     }
 

@@ -210,7 +210,11 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
         }
 
         private ChannelHandler newGrpcHandler(Channel connection, GrpcHttp2ConnectionHandler grpc) {
-            UnreadBytesLimit.install(connection, options.budget().memory(), ConnectionActivity.of(connection)::tenant);
+            UnreadBytesLimit.install(
+                    connection,
+                    options.budget().memory(),
+                    ConnectionActivity.of(connection)::tenant,
+                    options.budget().onRejection());
             InboundMessageLimiter.installIn(grpc, options, streamingPaths);
             GrpcRequestFilter.installIn(grpc, limits.rejectionMemory());
             return new FairReadHandler(plaintext.newHandler(grpc), floods, System::nanoTime);

@@ -6,6 +6,7 @@ import dev.pharos.wire.internal.Tenant;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -14,7 +15,10 @@ import java.util.function.Supplier;
  * connections that hold the most are closed. Owned by the event loop of the connection.
  */
 public final class UnreadBytesLimit extends ChannelDuplexHandler {
-    /** Large responses, which have their own budgets, queue up to this much on a slow network. */
+    /**
+     * Large responses, which have their own budgets, queue up to this much above the channel's low water mark on a slow
+     * network. A slow reader with hundreds of calls can exceed it, because flow control ignores their headers.
+     */
     private static final int UNCOUNTED_BYTES = 64 * 1024;
 
     /** Each unsent rejection also keeps the objects of its stream. */
@@ -23,27 +27,29 @@ public final class UnreadBytesLimit extends ChannelDuplexHandler {
     private final FairBudget memory;
     private final Supplier<Tenant> tenant;
     private final Account account;
-    private long chargedBytes;
 
-    private UnreadBytesLimit(Channel connection, FairBudget memory, Supplier<Tenant> tenant) {
+    /** Also read by the thread that evicts. */
+    private volatile long chargedBytes;
+
+    private UnreadBytesLimit(Channel connection, FairBudget memory, Supplier<Tenant> tenant, LongConsumer onEviction) {
         this.memory = memory;
         this.tenant = tenant;
-        this.account = memory.open(tenant.get()).evictableBy(() -> abort(connection));
+        this.account = memory.open(tenant.get()).evictableBy(() -> {
+            onEviction.accept(chargedBytes);
+            ConnectionCloser.abort(connection);
+        });
         connection.closeFuture().addListener(closed -> account.close());
     }
 
     /**
      * Starts to charge a connection, whose tenant may change.
      *
-     * @param memory can stay full for a long time, so the admission of calls must not depend on it
+     * @param memory can stay full for a long time, so it must not be the budget that admits connections or calls
+     * @param onEviction receives the charge of an evicted connection; called on any thread, must not block
      */
-    public static void install(Channel connection, FairBudget memory, Supplier<Tenant> tenant) {
-        connection.pipeline().addFirst(new UnreadBytesLimit(connection, memory, tenant));
-    }
-
-    /** Closes a connection without involving gRPC, which would wait for the client to read. Thread-safe. */
-    public static void abort(Channel connection) {
-        connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
+    public static void install(
+            Channel connection, FairBudget memory, Supplier<Tenant> tenant, LongConsumer onEviction) {
+        connection.pipeline().addFirst(new UnreadBytesLimit(connection, memory, tenant, onEviction));
     }
 
     @Override
