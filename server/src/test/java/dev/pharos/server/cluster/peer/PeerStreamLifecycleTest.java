@@ -9,7 +9,9 @@ import dev.pharos.raft.model.RaftMessage.Append;
 import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.raft.model.RaftMessage.TimeoutNow;
 import dev.pharos.server.cluster.peer.connection.PeerConnectionOptions;
+import dev.pharos.server.network.FailingAllocator;
 import dev.pharos.server.network.RawConnection;
+import dev.pharos.testkit.await.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -84,6 +86,24 @@ final class PeerStreamLifecycleTest {
             sent++;
         }
         assertThat(member.inbox.losses()).isPositive();
+    }
+
+    @Test
+    void a_stream_is_closed_when_there_is_no_direct_memory_for_a_message() throws Exception {
+        FailingAllocator allocator = new FailingAllocator();
+        allocator.failAbove(100_000);
+        TestMember member = closing(TestMember.start(1));
+        member.allocator = allocator;
+        member.setMembers(2, "http://127.0.0.1:1");
+        RawConnection appends = closing(stream(member, "msgapp"));
+
+        member.network.send(SampleRaftMessages.append(1, 2, 1_000_000, 7));
+
+        member.events.await("send failed 2 cannot encode a message");
+        assertThat(appends.input().readNBytes(200))
+                .as("keep-alive frames before the end")
+                .hasSizeLessThan(200);
+        Await.until(allocator::isAllReleased);
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.pharos.server.network.http.HttpConnection;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.limits.ReceiveLimits;
 import dev.pharos.server.network.tls.TestTls;
+import io.netty.buffer.ByteBufAllocator;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
@@ -36,6 +37,10 @@ final class TestMember implements AutoCloseable {
     final RecordingPeerListener events = new RecordingPeerListener();
     final InMemorySnapshots snapshots = new InMemorySnapshots();
     final PeerNetwork network;
+
+    /** The allocator of the connections that the member accepts from now on. */
+    volatile ByteBufAllocator allocator = ByteBufAllocator.DEFAULT;
+
     private final EventLoops loops = EventLoops.start(2, "peer-test");
     private final AtomicReference<RequestHandler> requestHandler = new AtomicReference<>(exchange -> {
         exchange.respond(CompleteHttpResponse.notFound());
@@ -47,10 +52,13 @@ final class TestMember implements AutoCloseable {
         this.id = id;
         this.listener = ListenerGroup.start(
                 ListenOptions.of(List.of(ListenAddress.tcp("127.0.0.1", port)), 1 << 20),
-                ListenerProtocols.httpOnly(pipeline -> HttpConnection.install(
-                        pipeline,
-                        exchange -> requestHandler.get().handle(exchange),
-                        options.limits().budget())),
+                ListenerProtocols.httpOnly(pipeline -> {
+                    pipeline.channel().config().setAllocator(allocator);
+                    HttpConnection.install(
+                            pipeline,
+                            exchange -> requestHandler.get().handle(exchange),
+                            options.limits().budget());
+                }),
                 loops);
         LocalMember self = new LocalMember(id, cluster, List.of(url()), "3.6.6", "3.0.0");
         this.network = PeerNetwork.start(

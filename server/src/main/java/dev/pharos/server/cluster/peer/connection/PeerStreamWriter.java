@@ -8,7 +8,7 @@ import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -86,8 +86,9 @@ final class PeerStreamWriter implements ExchangeListener {
 
     /** Writes the queued messages together, which costs only one write. */
     private void writeBatch() {
-        ByteBuf out = ByteBufAllocator.DEFAULT.buffer();
+        ByteBuf out = Unpooled.EMPTY_BUFFER;
         try {
+            out = exchange.allocator().buffer();
             while (out.readableBytes() < MAX_BATCH_BYTES) {
                 RaftMessage message = queue.poll();
                 if (message == null) {
@@ -96,8 +97,10 @@ final class PeerStreamWriter implements ExchangeListener {
                 queuedBytes.addAndGet(-sizeOf(message));
                 encoder.writeMessage(message, out);
             }
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | OutOfMemoryError failure) {
+            // The next frame would refer to the lost ones.
             out.release();
+            connections.reportDropped("cannot encode a message");
             closeNow(CloseMode.ABORT, "cannot encode a message: " + failure);
             return;
         }
@@ -127,7 +130,7 @@ final class PeerStreamWriter implements ExchangeListener {
                 return;
             }
             if (exchange.isWritable()) {
-                ByteBuf out = ByteBufAllocator.DEFAULT.buffer();
+                ByteBuf out = exchange.allocator().buffer();
                 encoder.writeKeepAlive(out);
                 send(out);
             } else if (isBlockedForTooLong(System.nanoTime())) {
