@@ -117,7 +117,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
                 detach(http2.loop().schedule(this::startCalls, 1, TimeUnit.NANOSECONDS));
                 return;
             }
-            closeOnBug(() -> accept(unstarted.remove()));
+            closeOnFailure(() -> accept(unstarted.remove()));
             busyNanos = System.nanoTime() - began;
         }
         memory.release(batchBytes);
@@ -202,7 +202,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
             return;
         }
         if (hasAnswers()) {
-            closeOnBug(() -> stream.sendMessage(nextBatch()));
+            closeOnFailure(() -> stream.sendMessage(nextBatch()));
         }
         if ((isDraining || isHalfClosed) && unstarted.isEmpty() && open.isEmpty() && declined.isEmpty()) {
             close(Status.OK);
@@ -216,14 +216,22 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         }
     }
 
-    /** After a bug, a response may be lost, so the stream must neither stay open nor end with OK. */
-    private void closeOnBug(Runnable step) {
+    /** After a failure, a response may be lost, so the stream must neither stay open nor end with OK. */
+    private void closeOnFailure(Runnable step) {
         try {
             step.run();
-        } catch (RuntimeException bug) {
-            close(Status.INTERNAL.withDescription("a multiplexed call failed: " + bug));
-            throw bug;
+        } catch (RuntimeException | OutOfMemoryError failure) {
+            try {
+                close(statusOf(failure));
+            } catch (IllegalStateException closedByGrpc) {
+                failure.addSuppressed(closedByGrpc);
+            }
+            throw failure;
         }
+    }
+
+    private static Status statusOf(Throwable failure) {
+        return Status.INTERNAL.withDescription("a multiplexed call failed: " + failure);
     }
 
     private boolean hasAnswers() {
@@ -382,6 +390,8 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
                 } else {
                     readPart(response);
                 }
+            } catch (OutOfMemoryError exhausted) {
+                close(statusOf(exhausted), new Metadata());
             } finally {
                 discardUnsent();
             }

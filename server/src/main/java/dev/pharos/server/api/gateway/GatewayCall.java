@@ -273,7 +273,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             releaseMemory.run();
             return;
         }
-        response.send(message, releaseMemory);
+        respondOrAbort(() -> response.send(message, releaseMemory));
         if (response.isWritable()) {
             call.request(1);
         } else {
@@ -286,7 +286,20 @@ final class GatewayCall extends ClientCall.Listener<Message> {
         if (!closed) {
             closed = true;
             input.clear();
-            response.close(memoryError == null ? status : memoryError, ErrorExplanation.find(status, trailers));
+            Status result = memoryError == null ? status : memoryError;
+            respondOrAbort(() -> response.close(result, ErrorExplanation.find(status, trailers)));
+        }
+    }
+
+    private void respondOrAbort(Runnable respond) {
+        try {
+            respond.run();
+        } catch (OutOfMemoryError exhausted) {
+            closed = true;
+            input.clear();
+            releaseMemory.run();
+            call.cancel("no direct memory for the response", null);
+            response.abort();
         }
     }
 
@@ -304,6 +317,9 @@ final class GatewayCall extends ClientCall.Listener<Message> {
 
         /** Ends the call with its status, and an explanation that may be empty. */
         void close(Status status, String explanation);
+
+        /** Closes the connection, so that the client notices that the response is incomplete. */
+        void abort();
 
         /** Whether another message can be sent without buffering it. */
         boolean isWritable();

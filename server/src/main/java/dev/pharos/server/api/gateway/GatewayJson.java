@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.util.Objects;
 
 /** Creates the gateway's JSON for messages and errors. */
@@ -14,31 +15,38 @@ final class GatewayJson {
 
     private GatewayJson() {}
 
-    static ByteBuf message(Message message) {
+    static ByteBuf message(Message message, ByteBufAllocator allocator) {
         // Base64 needs a third more. A long buffer that grows is copied each time.
         long bytes = FIRST_BYTES + message.getSerializedSize() * 3L / 2;
-        ByteBuf out = ByteBufAllocator.DEFAULT.buffer((int) Math.min(bytes, Integer.MAX_VALUE));
-        ProtobufJsonWriter.write(message, out);
-        return out;
+        return encode("", message, "", allocator.buffer((int) Math.min(bytes, Integer.MAX_VALUE)));
     }
 
-    /** A message of a stream, without a line end. */
-    static ByteBuf result(Message message) {
-        ByteBuf out = buffer();
-        ByteBufUtil.writeAscii(out, "{\"result\":");
-        ProtobufJsonWriter.write(message, out);
-        return out.writeByte('}');
+    /** A message of a stream, followed by a line end that may be empty. */
+    static ByteBuf result(Message message, String lineEnd, ByteBufAllocator allocator) {
+        return encode("{\"result\":", message, "}" + lineEnd, allocator.buffer(FIRST_BYTES));
+    }
+
+    private static ByteBuf encode(String prefix, Message message, String suffix, ByteBuf out) {
+        try {
+            ByteBufUtil.writeAscii(out, prefix);
+            ProtobufJsonWriter.write(message, out);
+            ByteBufUtil.writeAscii(out, suffix);
+            return out;
+        } catch (OutOfMemoryError exhausted) {
+            out.release();
+            throw exhausted;
+        }
     }
 
     static ByteBuf error(Status status, String explanation) {
-        ByteBuf out = buffer();
+        ByteBuf out = Unpooled.buffer(FIRST_BYTES);
         error(status, explanation, out);
         return out;
     }
 
     /** The error that ends a stream, without a line end. */
     static ByteBuf streamError(Status status, String explanation) {
-        ByteBuf out = buffer();
+        ByteBuf out = Unpooled.buffer(FIRST_BYTES);
         ByteBufUtil.writeAscii(out, "{\"error\":");
         error(status, explanation, out);
         return out.writeByte('}');
@@ -58,9 +66,5 @@ final class GatewayJson {
             ByteBufUtil.writeAscii(out, "}]");
         }
         out.writeByte('}');
-    }
-
-    private static ByteBuf buffer() {
-        return ByteBufAllocator.DEFAULT.buffer(FIRST_BYTES);
     }
 }

@@ -247,7 +247,7 @@ public final class JsonGateway {
                 return;
             }
             beginStream();
-            exchange.write(GatewayJson.result(message).writeByte('\n'));
+            exchange.write(GatewayJson.result(message, "\n", exchange.allocator()));
             onSent.run();
         }
 
@@ -272,8 +272,8 @@ public final class JsonGateway {
                 exchange.write(GatewayJson.streamError(status, explanation).writeByte('\n'));
                 exchange.endResponse();
             } else if (status.isOk() && single != null) {
-                CompleteHttpResponse whole =
-                        jsonResponse(200, GatewayJson.message(single)).with(GRPC_CONTENT_TYPE, "application/grpc");
+                CompleteHttpResponse whole = jsonResponse(200, GatewayJson.message(single, exchange.allocator()))
+                        .with(GRPC_CONTENT_TYPE, "application/grpc");
                 single = null;
                 exchange.respond(whole, onSingleSent);
             } else {
@@ -285,6 +285,11 @@ public final class JsonGateway {
                                 : status,
                         explanation));
             }
+        }
+
+        @Override
+        public void abort() {
+            exchange.abort();
         }
 
         private CompleteHttpResponse callError(Status status, String explanation) {

@@ -157,7 +157,8 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
     private record WebSocketResponse(ChannelHandlerContext ctx, boolean stream) implements GatewayResponse {
         @Override
         public void send(Message message, Runnable onSent) {
-            ByteBuf text = stream ? GatewayJson.result(message) : GatewayJson.message(message);
+            ByteBuf text =
+                    stream ? GatewayJson.result(message, "", ctx.alloc()) : GatewayJson.message(message, ctx.alloc());
             ctx.writeAndFlush(new TextWebSocketFrame(text)).addListener(written -> onSent.run());
         }
 
@@ -178,6 +179,11 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
         private void close() {
             ctx.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE))
                     .addListener(ChannelFutureListener.CLOSE);
+        }
+
+        @Override
+        public void abort() {
+            detach(ctx.close());
         }
 
         private void send(ByteBuf text) {

@@ -7,6 +7,7 @@ import dev.pharos.server.api.http.HttpAccessPolicy;
 import dev.pharos.server.api.http.HttpRouter;
 import dev.pharos.server.api.http.TestHttpServer;
 import dev.pharos.server.listen.fakes.FakeServer;
+import dev.pharos.server.network.FailingAllocator;
 import dev.pharos.server.network.ListenerProtocols;
 import dev.pharos.server.network.RawConnection;
 import dev.pharos.server.network.limits.ReceiveBudget;
@@ -43,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,7 @@ class JsonGatewayTest {
     private final FakeServer services = new FakeServer();
     private final EndlessSnapshotService maintenance = new EndlessSnapshotService();
     private final BlockingQueue<Metadata> seen = new LinkedBlockingQueue<>();
+    private final AtomicBoolean isReleased = new AtomicBoolean();
     private Server inProcess;
     private ManagedChannel channel;
     private HttpRouter router;
@@ -72,7 +75,10 @@ class JsonGatewayTest {
         router = HttpRouter.forClients(
                 new HttpRouter.Monitoring(member, member, out -> {}, FairExecutor.direct()),
                 Optional.of(new JsonGateway(
-                        channel, FakeServer.MAX_MESSAGE_BYTES, Integer.MAX_VALUE, (headers, bytes) -> () -> {})),
+                        channel,
+                        FakeServer.MAX_MESSAGE_BYTES,
+                        Integer.MAX_VALUE,
+                        (headers, bytes) -> () -> isReleased.set(true))),
                 new HttpAccessPolicy(Set.of("*"), Set.of(), Set.of("*"), session -> false));
         server = new TestHttpServer(
                 ListenerProtocols.both(services.grpc(), router.pipeline(new ReceiveBudget(64 << 20))));
@@ -346,6 +352,29 @@ class JsonGatewayTest {
             assertThat(maintenance.sent()).isGreaterThan(before);
         }
         assertThat(maintenance.cancelled()).isTrue();
+    }
+
+    @Test
+    void calls_without_direct_memory_for_their_responses_end_and_release_everything() throws Exception {
+        FailingAllocator allocator = new FailingAllocator();
+        allocator.failAbove(20_000);
+        server.close();
+        server = new TestHttpServer(ListenerProtocols.httpOnly(pipeline -> {
+            pipeline.channel().config().setAllocator(allocator);
+            router.pipeline(new ReceiveBudget(64 << 20)).install(pipeline);
+        }));
+        put("foo", "x".repeat(100_000));
+
+        try (RawConnection range = server.connect();
+                RawConnection snapshot = server.connect()) {
+            assertThat(range.send(post("/v3/kv/range", "{\"key\":\"Zm9v\"}")).readToEnd())
+                    .isEmpty();
+            assertThat(isReleased).isTrue();
+            assertThat(snapshot.send(post("/v3/maintenance/snapshot", "{}")).readToEnd())
+                    .doesNotContain("blob");
+            assertThat(maintenance.cancelled()).isTrue();
+        }
+        Await.until(allocator::isAllReleased);
     }
 
     @Test
