@@ -23,6 +23,9 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
     private boolean hasSentHeaders;
     private boolean isEnded;
 
+    /** Whether gRPC has closed the call after a failed send. It reports the end of the call later. */
+    private boolean isBroken;
+
     protected LocalCall(ServerCall<byte[], byte[]> call, Metadata headers) {
         this.call = call;
         this.caller = CallerCredentials.of(headers);
@@ -61,7 +64,7 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
 
     /** Whether the client takes another response without buffering. */
     final boolean isReady() {
-        return !isEnded && call.isReady();
+        return !isEnded && !isBroken && call.isReady();
     }
 
     /** Lets one more request arrive. */
@@ -90,8 +93,13 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
         if (!hasSentHeaders) {
             sendHeaders(new Metadata());
         }
-        if (!isEnded) {
-            call.sendMessage(response);
+        if (!isEnded && !isBroken) {
+            try {
+                call.sendMessage(response);
+            } catch (OutOfMemoryError exhausted) {
+                // The caller may be in a loop over the calls of other clients.
+                isBroken = true;
+            }
         }
     }
 
@@ -105,7 +113,9 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
             isEnded = true;
             Metadata copy = new Metadata();
             copy.merge(trailers);
-            call.close(status, copy);
+            if (!isBroken) {
+                call.close(status, copy);
+            }
             onEnded();
         }
     }
