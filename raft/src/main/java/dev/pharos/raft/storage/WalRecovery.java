@@ -61,7 +61,7 @@ public final class WalRecovery {
         EntryCollector collector = new EntryCollector(snapshot.at());
         ScanEnd end = new WalScanner(disk, segmentsFrom(segments, snapshot.at()), collector).run();
         HardState hardState = consistentHardState(summary.hardState, snapshot.at(), collector.last(), end, segments);
-        return new LogContent(summary.identity(), snapshot, hardState, collector.entries);
+        return new LogContent(summary.identity(), snapshot, hardState, collector.entries());
     }
 
     /** Reads the log, repairs its end if a crash has torn it, and prepares it for appending. */
@@ -93,7 +93,7 @@ public final class WalRecovery {
         snapshots.keepMarked(summary.markers);
         WalEnd walEnd = new WalEnd(end.offset(), end.crc(), collector.last().index(), summary.hardState);
         WriteAheadLog log = WriteAheadLog.resume(directory, summary.identity(), summary.chain, walEnd);
-        return new RecoveredLog(summary.identity(), snapshot, hardState, collector.entries, log);
+        return new RecoveredLog(summary.identity(), snapshot, hardState, collector.entries(), log);
     }
 
     /** The first index of a segment is the one after the end of the log when the segment began. */
@@ -255,15 +255,21 @@ public final class WalRecovery {
 
     /**
      * The second pass of the recovery: collects the entries after the snapshot at {@code start}, with all replacements
-     * applied. An entry replaces the one with the same index and all later ones. A marker replaces the whole log if it
-     * comes before all entries of a segment whose name has the index after the marker. That is how the log records the
-     * installation of a snapshot from the leader. Any other marker only records that a snapshot was taken.
+     * applied. An entry replaces the one with the same index and all later ones. Entries that are replaced later may
+     * have any term, so each one is collected first.
+     *
+     * <p>The marker of the snapshot replaces the whole log if the snapshot was installed from a leader. This log then
+     * starts a segment whose name has the index after the marker, with the marker before all entries. etcd continues
+     * its segment, so its installation is recognized by Raft's own rule: the log has a different entry at the index of
+     * the snapshot. Any other marker only records that a snapshot was taken.
      */
     private static final class EntryCollector implements RecordVisitor {
         private final EntryId start;
         private final List<Entry> entries = new ArrayList<>();
         /** The first index of the current segment. Empty after the first entry of the segment. */
         private OptionalLong segmentStart = OptionalLong.empty();
+        /** Whether the entry at the index of the snapshot has a different term than the snapshot. */
+        private boolean isDiverged;
 
         EntryCollector(EntryId start) {
             this.start = start;
@@ -279,11 +285,7 @@ public final class WalRecovery {
             segmentStart = OptionalLong.empty();
             if (entry.index() <= start.index()) {
                 entries.clear();
-                return;
-            }
-            if (entry.term() < start.term()) {
-                // A leftover from before a snapshot was installed, in a log that was written by etcd, which doesn't
-                // start a new segment for the snapshot.
+                isDiverged = entry.index() == start.index() && entry.term() != start.term();
                 return;
             }
             long offset = entry.index() - start.index() - 1;
@@ -299,9 +301,10 @@ public final class WalRecovery {
         public void marker(SnapshotMarker marker, SegmentName segment) {
             EntryId at = marker.at();
             if (at.equals(start)) {
-                if (segmentStart.isPresent() && segmentStart.getAsLong() == start.index() + 1) {
+                if (isDiverged || segmentStart.equals(OptionalLong.of(start.index() + 1))) {
                     entries.clear();
                 }
+                isDiverged = false;
             } else if (at.index() > start.index() && !holds(at)) {
                 throw new MalformedRecordException(
                         "the WAL continues from the snapshot at " + at + ", whose file is missing or damaged");
@@ -313,8 +316,13 @@ public final class WalRecovery {
             return offset < entries.size() && entries.get((int) offset).term() == at.term();
         }
 
+        /** Omits entries that are older than the snapshot, in case the segment with the divergent entry was deleted. */
+        List<Entry> entries() {
+            return entries.isEmpty() || entries.get(0).term() < start.term() ? List.of() : entries;
+        }
+
         EntryId last() {
-            return entries.isEmpty() ? start : entries.get(entries.size() - 1).id();
+            return entries().isEmpty() ? start : entries.get(entries.size() - 1).id();
         }
     }
 }

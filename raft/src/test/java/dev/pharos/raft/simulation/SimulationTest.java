@@ -15,7 +15,7 @@ final class SimulationTest {
      * Seeds that have found bugs. A change of the simulation changes what they do, so each of these bugs also has its
      * own test.
      */
-    private static final long[] KEPT_SEEDS = {28, 538, 1073, 1265, 1494, 4623, 20_470_760};
+    private static final long[] KEPT_SEEDS = {28, 538, 1073, 1265, 1494, 4623, 8_179_856, 20_470_760};
 
     /** With {@code -Dpharos.seed}, the short form prints the run of that seed, and the long form starts there. */
     @Test

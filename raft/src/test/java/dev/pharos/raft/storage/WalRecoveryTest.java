@@ -134,6 +134,27 @@ class WalRecoveryTest {
     }
 
     @Test
+    void replaced_entries_with_terms_below_and_above_that_of_the_snapshot_leave_no_gap() {
+        write(out -> {
+            List.of(entry(1, 1), entry(1, 2), entry(3, 3)).forEach(out::entry);
+            List.of(entry(2, 1), entry(4, 2)).forEach(out::entry);
+            out.marker(new SnapshotMarker(new EntryId(2, 1), Membership.ofVoters(7)));
+        });
+        saveSnapshot(2, 1);
+        assertThat(recover().entries()).containsExactly(entry(4, 2));
+    }
+
+    @Test
+    void stale_entries_that_etcd_left_are_ignored_even_if_their_term_is_newer_than_the_snapshot() {
+        write(out -> {
+            List.of(entry(3, 1), entry(3, 2)).forEach(out::entry);
+            out.marker(new SnapshotMarker(new EntryId(2, 1), Membership.ofVoters(7)));
+        });
+        saveSnapshot(2, 1);
+        assertThat(recover().entries()).isEmpty();
+    }
+
+    @Test
     void snapshot_whose_marker_was_lost_is_removed_so_that_it_does_not_count_as_the_newest() {
         write(out -> out.entry(entry(1, 1)));
         saveSnapshot(4, 9);
