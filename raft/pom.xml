@@ -27,4 +27,24 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- Shortens the first start from a source tree. This module does not use RocksDB, but it is the only one that can
+         download its 100 MB while the generated code of the wire module compiles. -->
+    <profile>
+      <id>download-ahead</id>
+      <activation>
+        <property>
+          <name>pharos.programsOnly</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.rocksdb</groupId>
+          <artifactId>rocksdbjni</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
