@@ -61,7 +61,7 @@ public final class WalRecovery {
         EntryCollector collector = new EntryCollector(snapshot.at());
         ScanEnd end = new WalScanner(disk, segmentsFrom(segments, snapshot.at()), collector).run();
         HardState hardState = consistentHardState(summary.hardState, snapshot.at(), collector.last(), end, segments);
-        return new LogContent(summary.identity(), snapshot, hardState, collector.entries());
+        return new LogContent(summary.identity(), snapshot, hardState, collector.result());
     }
 
     /** Reads the log, repairs its end if a crash has torn it, and prepares it for appending. */
@@ -93,7 +93,7 @@ public final class WalRecovery {
         snapshots.keepMarked(summary.markers);
         WalEnd walEnd = new WalEnd(end.offset(), end.crc(), collector.last().index(), summary.hardState);
         WriteAheadLog log = WriteAheadLog.resume(directory, summary.identity(), summary.chain, walEnd);
-        return new RecoveredLog(summary.identity(), snapshot, hardState, collector.entries(), log);
+        return new RecoveredLog(summary.identity(), snapshot, hardState, collector.result(), log);
     }
 
     /** The first index of a segment is the one after the end of the log when the segment began. */
@@ -297,6 +297,15 @@ public final class WalRecovery {
             entries.add(entry);
         }
 
+        /**
+         * Some versions of etcd write the entries that arrive with a snapshot before its marker. The commit index then
+         * shows that the snapshot has already been installed.
+         */
+        @Override
+        public void hardState(HardState state) {
+            isDiverged &= state.commit() < start.index();
+        }
+
         @Override
         public void marker(SnapshotMarker marker, SegmentName segment) {
             EntryId at = marker.at();
@@ -316,13 +325,14 @@ public final class WalRecovery {
             return offset < entries.size() && entries.get((int) offset).term() == at.term();
         }
 
-        /** Omits entries that are older than the snapshot, in case the segment with the divergent entry was deleted. */
-        List<Entry> entries() {
+        /** Omits entries that are older than the snapshot, which remain if etcd wrote the commit index first. */
+        List<Entry> result() {
             return entries.isEmpty() || entries.get(0).term() < start.term() ? List.of() : entries;
         }
 
         EntryId last() {
-            return entries().isEmpty() ? start : entries.get(entries.size() - 1).id();
+            List<Entry> result = result();
+            return result.isEmpty() ? start : result.get(result.size() - 1).id();
         }
     }
 }

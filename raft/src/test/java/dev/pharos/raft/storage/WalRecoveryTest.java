@@ -155,6 +155,18 @@ class WalRecoveryTest {
     }
 
     @Test
+    void entries_that_etcd_wrote_before_the_marker_of_the_snapshot_that_they_follow_are_kept() {
+        write(out -> {
+            List.of(entry(1, 1), entry(1, 2), entry(1, 3)).forEach(out::entry);
+            List.of(entry(2, 3), entry(2, 4)).forEach(out::entry);
+            out.hardState(new HardState(2, 0, 3));
+            out.marker(new SnapshotMarker(new EntryId(2, 2), Membership.ofVoters(7)));
+        });
+        saveSnapshot(2, 2);
+        assertThat(recover().entries()).containsExactly(entry(2, 3), entry(2, 4));
+    }
+
+    @Test
     void snapshot_whose_marker_was_lost_is_removed_so_that_it_does_not_count_as_the_newest() {
         write(out -> out.entry(entry(1, 1)));
         saveSnapshot(4, 9);

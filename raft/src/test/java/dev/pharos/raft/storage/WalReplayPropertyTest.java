@@ -33,7 +33,7 @@ class WalReplayPropertyTest {
     enum Author {
         /** Starts a new segment with the marker. */
         PHAROS,
-        /** Appends the marker to the current segment, like the marker of its own snapshot. */
+        /** Appends the marker to the current segment, either before or after the entries that arrive with it. */
         ETCD
     }
 
@@ -68,8 +68,7 @@ class WalReplayPropertyTest {
 
         void run() {
             try (MemberStorage storage = open()) {
-                HardState laterThanAllEntries = new HardState(Integer.MAX_VALUE, 0, 0);
-                storage.create(new LogIdentity(7, 8)).log().persist(List.of(WalWrite.of(laterThanAllEntries)));
+                storage.create(new LogIdentity(7, 8)).log().persist(List.of(WalWrite.of(hardState())));
             }
             for (int step = 0; step < STEPS; step++) {
                 try (MemberStorage storage = open()) {
@@ -86,7 +85,7 @@ class WalReplayPropertyTest {
         }
 
         private void change(WriteAheadLog log) {
-            switch (entries.isEmpty() ? 0 : random.nextInt(8)) {
+            switch (random.nextInt(8)) {
                 case 5 -> takeSnapshot(log);
                 case 6 -> installSnapshot(log);
                 case 7 -> {
@@ -112,21 +111,36 @@ class WalReplayPropertyTest {
             log.persist(List.of(WalWrite.of(entries.subList(kept, entries.size()))));
         }
 
+        /** Without new entries, this repeats the marker of the last snapshot. */
         private void takeSnapshot(WriteAheadLog log) {
-            List<Entry> applied = entries.subList(0, random.nextInt(entries.size()) + 1);
-            SnapshotMarker marker = save(applied.get(applied.size() - 1).id());
+            List<Entry> applied = entries.subList(0, random.nextInt(entries.size() + 1));
+            SnapshotMarker marker = save(
+                    applied.isEmpty()
+                            ? snapshot
+                            : applied.get(applied.size() - 1).id());
             applied.clear();
             log.persist(List.of(WalWrite.of(marker)));
         }
 
         private void installSnapshot(WriteAheadLog log) {
-            long index = snapshot.index() + 1 + random.nextInt(entries.size() + 2);
-            SnapshotMarker marker = save(new EntryId(unusedTermAfter(snapshot), index));
+            int covered = 1 + random.nextInt(entries.size() + 2);
+            boolean isWithinLog = covered <= entries.size();
+            SnapshotMarker marker = save(new EntryId(unusedTermAfter(snapshot), snapshot.index() + covered));
             entries.clear();
-            log.persist(List.of(
-                    author == Author.ETCD
-                            ? WalWrite.of(marker)
-                            : WalWrite.restart(marker, Optional.empty(), List.of())));
+            if (author == Author.PHAROS) {
+                log.persist(List.of(WalWrite.restart(marker, Optional.of(hardState()), List.of())));
+            } else if (isWithinLog && random.nextBoolean()) {
+                append(log);
+                log.persist(List.of(WalWrite.of(hardState())));
+                log.persist(List.of(WalWrite.of(marker)));
+            } else {
+                log.persist(List.of(WalWrite.of(marker), WalWrite.of(hardState())));
+            }
+        }
+
+        /** The term is newer than that of any entry. */
+        private HardState hardState() {
+            return new HardState(Integer.MAX_VALUE, 0, snapshot.index());
         }
 
         private SnapshotMarker save(EntryId at) {
