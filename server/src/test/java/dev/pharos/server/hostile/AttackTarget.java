@@ -132,10 +132,14 @@ public final class AttackTarget implements AutoCloseable {
         LockSupport.parkNanos(REST_NANOS);
     }
 
-    /** Waits until the time is over, and all connections have finished or can't send any more. */
-    void awaitEnd() {
+    /**
+     * Waits until the time is over, and all connections have finished or can't send any more. The attack outlasts the
+     * client's current request, so that a starved request fails instead of succeeding after the attack.
+     */
+    void awaitEnd(HonestClient client) throws InterruptedException {
         awaitUntil("connect", () -> connecting.get() == 0);
         LockSupport.parkNanos(time.toNanos());
+        client.awaitCurrentRequest();
         isOver = true;
         awaitUntil("end", () -> speaking.get() == 0 || System.nanoTime() - sentNanos > STUCK_NANOS);
     }

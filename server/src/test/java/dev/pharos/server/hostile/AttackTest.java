@@ -26,12 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("campaign")
 class AttackTest {
     private static final Duration QUIET = Duration.ofMillis(Campaigns.length(200, 1_000));
-
-    /** The long form outlasts {@link #LONGEST_STALL}. */
     private static final Duration TIME = Duration.ofMillis(Campaigns.length(500, 20_000));
-
-    /** A shared machine may stall for several seconds. A server that starves a client does so for longer. */
-    private static final Duration LONGEST_STALL = Duration.ofSeconds(15);
 
     @TempDir
     private static Path folder;
@@ -88,7 +83,6 @@ class AttackTest {
         Outcome outcome = server().attack(attack, QUIET, TIME);
         System.out.println(attack + "\n  before: " + outcome.before() + "\n  during: " + outcome.during());
         assertThat(outcome.during().failures()).as(outcome.toString()).isEmpty();
-        assertThat(outcome.during().longest()).as(outcome.toString()).isLessThan(LONGEST_STALL);
         // Latencies depend on the machine, but a client that gets less than an answer a second is being starved.
         assertThat((long) outcome.during().answers()).as(outcome.toString()).isGreaterThanOrEqualTo(TIME.toSeconds());
     }

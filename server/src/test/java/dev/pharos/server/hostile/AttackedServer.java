@@ -65,7 +65,7 @@ final class AttackedServer implements AutoCloseable {
         ServiceQuality before = client.service();
         try (AttackTarget target = new AttackTarget(server.setting().ports(), proxy.port(), time)) {
             attack.on(target);
-            target.awaitEnd();
+            target.awaitEnd(client);
             assertThat(server.isAlive()).as(server::describe).isTrue();
         }
         ServiceQuality during = client.service();

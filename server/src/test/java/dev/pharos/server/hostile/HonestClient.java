@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,13 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class HonestClient implements AutoCloseable {
     private static final long PAUSE_NANOS = 2_000_000;
-    private static final int TIMEOUT_MILLIS = 30_000;
+
+    /** A shared machine may stall for several seconds. A server that starves a client does so for longer. */
+    private static final Duration LONGEST_STALL = Duration.ofSeconds(15);
+
+    /** A new connection also waits until the server has accepted and served the attackers that connected before it. */
+    private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(30);
+
     private static final String KEY = "honest";
 
     private final Ports ports;
@@ -63,18 +70,19 @@ final class HonestClient implements AutoCloseable {
     private void run() {
         while (!isOver) {
             count++;
-            timed("put", this::put);
-            timed("get", this::get);
-            timed("get what is large", this::getLarge);
+            timed("put", LONGEST_STALL, this::put);
+            timed("get", LONGEST_STALL, this::get);
+            timed("get what is large", LONGEST_STALL, this::getLarge);
             timed(
                     "get over HTTP",
+                    CONNECTION_TIMEOUT,
                     () -> page(ports.client(), "POST /v3/kv/range", "{\"key\":\"aG9uZXN0\"}", "\"kvs\""));
-            timed("members", () -> page(ports.peer(), "GET /members", "", "peerURLs"));
+            timed("members", CONNECTION_TIMEOUT, () -> page(ports.peer(), "GET /members", "", "peerURLs"));
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 
-    private void timed(String what, Request request) {
+    private void timed(String what, Duration limit, Request request) {
         long begun = System.nanoTime();
         String failure = "";
         try {
@@ -83,6 +91,9 @@ final class HonestClient implements AutoCloseable {
             failure = what + ": " + rejected;
         }
         long took = System.nanoTime() - begun;
+        if (failure.isEmpty() && took >= limit.toNanos()) {
+            failure = what + ": took " + Duration.ofNanos(took);
+        }
         synchronized (this) {
             if (failure.isEmpty()) {
                 nanos.add(took);
@@ -136,7 +147,7 @@ final class HonestClient implements AutoCloseable {
 
     private static void page(int port, String request, String body, String expected) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.setSoTimeout((int) CONNECTION_TIMEOUT.toMillis());
             String whole = request + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: "
                     + body.length() + "\r\n\r\n" + body;
             socket.getOutputStream().write(whole.getBytes(StandardCharsets.US_ASCII));
@@ -160,12 +171,16 @@ final class HonestClient implements AutoCloseable {
         attack.prepare(connection);
     }
 
-    /** Returns how the client was served since the last call. Waits until the current request has ended. */
-    synchronized ServiceQuality service() throws InterruptedException {
+    synchronized void awaitCurrentRequest() throws InterruptedException {
         int before = nanos.size() + failures.size();
         while (nanos.size() + failures.size() == before) {
             wait();
         }
+    }
+
+    /** Returns how the client was served since the last call. Waits until the current request has ended. */
+    synchronized ServiceQuality service() throws InterruptedException {
+        awaitCurrentRequest();
         ServiceQuality service = ServiceQuality.of(nanos, failures);
         nanos = new ArrayList<>();
         failures = new ArrayList<>();
