@@ -31,8 +31,11 @@ final class HonestClient implements AutoCloseable {
     /** A shared machine may stall for several seconds. A server that starves a client does so for longer. */
     private static final Duration LONGEST_STALL = Duration.ofSeconds(15);
 
-    /** A new connection also waits until the server has accepted and served the attackers that connected before it. */
-    private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(30);
+    /**
+     * A new connection also waits until the server has accepted and served the attackers that connected before it. The
+     * limit must stay below the 30 seconds after which the server drops slow attackers, which would end a starvation.
+     */
+    private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(25);
 
     private static final String KEY = "honest";
 
