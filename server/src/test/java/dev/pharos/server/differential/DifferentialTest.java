@@ -173,15 +173,15 @@ final class DifferentialTest {
             WatchLog ourLog = ours.watch(step.stream());
             WatchLog realLog = real.watch(step.stream());
             WatchRequest request = step.request();
+            if (request.hasCancelRequest()) {
+                // An event, or the end of the watch by a compaction, may arrive before the cancellation or not at all.
+                settle(when);
+            }
             if (realLog.endedByCompaction(
                     request.hasCancelRequest()
                             ? request.getCancelRequest().getWatchId()
                             : request.getCreateRequest().getWatchId())) {
                 return;
-            }
-            if (request.hasCancelRequest()) {
-                // An event may arrive before the cancellation, or not at all.
-                settle(when);
             }
             var before = realLog.lines();
             int wanted = created(realLog) + 1;
