@@ -87,6 +87,9 @@ public enum Failpoint {
     /** Range stream: before a chunk is sent. */
     BEFORE_RANGE_STREAM_CHUNK("beforeRangeStreamChunk"),
 
+    /** v2 API: before the event loop sends a page of a listing or a large value. */
+    BEFORE_SEND_V2_PAGE("beforeSendV2Page"),
+
     /** Lease: before the leader looks up the remaining TTL. */
     BEFORE_LOOKUP_WHEN_LEASE_TIME_TO_LIVE("beforeLookupWhenLeaseTimeToLive"),
     /** Lease: the same, for a client of another member. */

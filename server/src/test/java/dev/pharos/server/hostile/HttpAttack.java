@@ -188,11 +188,11 @@ enum HttpAttack implements Attack {
         SocketIo.readHead(socket);
     }
 
-    private static String v2Get(String key) {
+    static String v2Get(String key) {
         return "GET /v2/keys/" + key + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
     }
 
-    private static String v2Put(String key, int length) {
+    static String v2Put(String key, int length) {
         return "PUT /v2/keys/" + key
                 + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-www-form-urlencoded\r\n"
                 + "Content-Length: " + length + "\r\n\r\n";

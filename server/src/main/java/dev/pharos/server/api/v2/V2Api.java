@@ -76,8 +76,7 @@ public final class V2Api implements RequestHandler, AutoCloseable {
     public V2Api(Context context) {
         V2UserStore users = new V2UserStore(context.keys());
         V2MembersHandler members = new V2MembersHandler(context.keys().member(), context.cluster());
-        this.keys = new V2KeysHandler(
-                context.keys(), context.readers(), context.memory().v2Requests());
+        this.keys = new V2KeysHandler(context.keys(), context.readers(), context.memory());
         this.auth = new V2AuthHandler(users, context.authenticator());
         V2StatsHandler stats = new V2StatsHandler(context.keys(), context.peers(), this::watchCount);
         int maxFormBytes =

@@ -1,8 +1,10 @@
 package dev.pharos.server.api.v2;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.V2Operations;
 import dev.pharos.kvstore.v2store.V2Event;
@@ -15,11 +17,13 @@ import dev.pharos.kvstore.v2store.V2Store.Found;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.api.v2.V2Authorizer.DeniedException;
+import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.Tenant;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 final class V2KeysHandler implements V2Api.Handler {
 
     private static final int PAGE_BYTES = 64 * 1024;
+
+    /** How long a listing waits while the event loops have not taken enough of the earlier pages. */
+    private static final Duration PAGE_RETRY_DELAY = Duration.ofMillis(50);
 
     private record EncodedEvent(long index, boolean isCreation, ByteString json) {
 
@@ -50,15 +57,16 @@ final class V2KeysHandler implements V2Api.Handler {
     private final V2Operations operations;
     private final FairExecutor readers;
     private final FairBudget memory;
+    private final FairBudget pageMemory;
     private final Set<WatchResponse> watches = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
 
     /** All watchers of a key ask for the same event at about the same time. */
     private volatile @Nullable SharedEncoding lastEncoded;
 
-    /** @param memory for writes that wait to be applied, and events that wait to be encoded */
-    V2KeysHandler(V2Operations operations, FairExecutor readers, FairBudget memory) {
-        this.memory = memory;
+    V2KeysHandler(V2Operations operations, FairExecutor readers, MemberMemoryPlan plan) {
+        this.memory = plan.v2Requests();
+        this.pageMemory = plan.v2Pages();
         this.operations = operations;
         this.readers = readers;
     }
@@ -141,7 +149,13 @@ final class V2KeysHandler implements V2Api.Handler {
         }
         try {
             Executor loop = call.exchange().executor();
-            return CompletableFuture.supplyAsync(encoding, bytes > PAGE_BYTES ? readers.of(payer) : loop)
+            Supplier<EncodedEvent> charging = () -> {
+                EncodedEvent encoded = encoding.get();
+                // Escapes can make the JSON six times as long as the event.
+                account.charge(Math.max(0, encoded.json().size() - bytes));
+                return encoded;
+            };
+            return CompletableFuture.supplyAsync(charging, bytes > PAGE_BYTES ? readers.of(payer) : loop)
                     .whenCompleteAsync((encoded, failure) -> account.close(), loop);
         } catch (RejectedExecutionException overloaded) {
             account.close();
@@ -214,7 +228,12 @@ final class V2KeysHandler implements V2Api.Handler {
         void sendNextPage() {
             try {
                 if (call.exchange().isConnected()) {
-                    call.await(CompletableFuture.supplyAsync(this::readPage, readers.of(call.tenant())), this::send);
+                    Account account = pageMemory.open(call.tenant());
+                    Executor reader = readers.of(call.tenant());
+                    call.await(CompletableFuture.supplyAsync(() -> tryReadPage(account), reader), page -> {
+                        account.close();
+                        page.ifPresentOrElse(this::send, this::retryLater);
+                    });
                 } else {
                     close();
                 }
@@ -222,6 +241,24 @@ final class V2KeysHandler implements V2Api.Handler {
                 close();
                 call.fail(overloaded);
             }
+        }
+
+        /**
+         * Readers can be faster than a busy event loop, so a page is charged until the loop has taken it. Only the
+         * total counts: no client can keep a page there, so the wait for this memory always ends.
+         */
+        private Optional<Page> tryReadPage(Account account) {
+            if (pageMemory.usedBytes() >= pageMemory.capacityBytes()) {
+                return Optional.empty();
+            }
+            Page page = readPage();
+            account.charge(
+                    (long) page.json().size() + page.found().node().value().size());
+            return Optional.of(page);
+        }
+
+        private void retryLater() {
+            detach(call.exchange().schedule(this::sendNextPage, PAGE_RETRY_DELAY));
         }
 
         private Page readPage() {
@@ -244,6 +281,7 @@ final class V2KeysHandler implements V2Api.Handler {
         }
 
         private void send(Page page) {
+            Failpoint.BEFORE_SEND_V2_PAGE.hit();
             if (!call.exchange().hasBegun()) {
                 setIndexes(call, page.found().index());
                 if (page.isLast()) {

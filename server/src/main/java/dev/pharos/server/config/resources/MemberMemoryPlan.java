@@ -240,6 +240,11 @@ public final class MemberMemoryPlan {
         return budget.share("v2-requests", v2Bytes());
     }
 
+    /** Pages of v2 listings and large values, on their way from a reader thread to an event loop. */
+    public FairBudget v2Pages() {
+        return budget.share("v2-pages", v2Bytes() / 2);
+    }
+
     /** Responses of the v2 API that clients have not read yet. */
     public ReceiveBudget v2Responses() {
         return new ReceiveBudget(budget.share("v2-responses", v2Bytes()), bytes -> {});

@@ -23,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +96,27 @@ class V2ApiTest {
             assertThat(v2.get("/stats/store").json().get("watchers").getAsInt()).isOne();
             cluster.member(0).stop();
             assertThat(events.next()).isNull();
+        }
+    }
+
+    @Test
+    void concurrent_reads_of_a_large_value_all_succeed() throws Exception {
+        V2Client v2 = start(1);
+        String value = "v".repeat(1_400_000);
+        v2.put("/keys/large", "value=" + value);
+        Callable<Boolean> read = () -> value.equals(v2.get("/keys/large")
+                .json()
+                .getAsJsonObject("node")
+                .get("value")
+                .getAsString());
+
+        ExecutorService clients = Executors.newFixedThreadPool(16);
+        try {
+            for (Future<Boolean> isComplete : clients.invokeAll(Collections.nCopies(48, read))) {
+                assertThat(isComplete.get()).isTrue();
+            }
+        } finally {
+            clients.shutdownNow();
         }
     }
 
