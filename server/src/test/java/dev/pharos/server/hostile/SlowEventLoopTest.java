@@ -47,8 +47,8 @@ class SlowEventLoopTest {
 
             for (Socket client : clients) {
                 assertThat(client.getInputStream().readNBytes(12))
-                        .as(server::describe)
                         .asString()
+                        .as(server::describe)
                         .isEqualTo("HTTP/1.1 200");
             }
         }
