@@ -71,6 +71,7 @@ import dev.pharos.server.network.GrpcServerConfig;
 import dev.pharos.server.network.ListenerGroup;
 import dev.pharos.server.network.MultiplexService;
 import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.network.http.ResponseSender;
 import dev.pharos.server.network.limits.ReceiveLimits;
 import dev.pharos.server.network.tls.MemberTls;
 import dev.pharos.server.observation.log.AuditLog;
@@ -478,8 +479,12 @@ public final class KvServer implements AutoCloseable {
         GrpcServerConfig grpc = apis.createGrpc(
                 observers.waiting().hub(), console, diagnostics.monitor().timeline(), accounts, log);
         InProcessGrpcServer inProcessServer = clientResources.register(new InProcessGrpcServer(grpc));
-        Monitoring monitoring =
-                new Monitoring(health, new HealthMetricsRecorder(metrics.health()), metrics::write, pools.readers());
+        Monitoring monitoring = new Monitoring(
+                health,
+                new HealthMetricsRecorder(metrics.health()),
+                metrics::write,
+                pools.readers(),
+                new ResponseSender(componentOptions.memory().unreadMetrics()));
         ResponseMemoryLimiter jsonMemory =
                 (headers, bytes) -> services.reserveJsonMemory(authenticator.tenantOfGatewayCall(headers), bytes);
         HttpServices http = new HttpServices(monitoring, jsonMemory, authenticator::namesUser, v2, console);

@@ -53,7 +53,7 @@ final class ConsoleRouter implements RequestHandler {
         try {
             return route(exchange);
         } catch (PageException rejected) {
-            return exchange.respondAndIgnoreBody(ResponseSender.error(rejected));
+            return exchange.respondAndIgnoreBody(rejected.toResponse());
         }
     }
 

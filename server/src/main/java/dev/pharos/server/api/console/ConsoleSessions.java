@@ -164,7 +164,7 @@ final class ConsoleSessions {
     }
 
     private static void reject(HttpServerExchange exchange, int status, String message) {
-        exchange.respond(ResponseSender.error(new PageException(status, message)));
+        exchange.respond(new PageException(status, message).toResponse());
     }
 
     private static Optional<AuthenticateRequest> parseLogin(byte[] body) {

@@ -14,9 +14,11 @@ import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.api.console.page.Viewer;
 import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.http.BodyAggregator;
+import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHead.QueryParameters;
+import dev.pharos.server.network.http.ResponseSender;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.error.EtcdError;
@@ -99,7 +101,7 @@ final class PageResponder implements AutoCloseable {
             serve(exchange, identified, pageQueue, (caller, viewer) -> {
                 PageRenderer.Rendered rendered = pages.render(page, parameters, viewer);
                 JsonBuilder data = rendered.data().with("revision", rendered.revision());
-                pageSender.sendJson(exchange, viewer.user(), data.toString());
+                sendJson(pageSender, exchange, viewer, data.toString());
             });
             return ExchangeListener.IGNORING;
         }
@@ -118,7 +120,7 @@ final class PageResponder implements AutoCloseable {
                             Map.of(PageRenderer.BODY, new String(body, StandardCharsets.UTF_8));
                     JsonBuilder data = pages.render(PageRenderer.POSTED_PAGE, parameters, viewer)
                             .data();
-                    pageSender.sendJson(exchange, viewer.user(), data.toString());
+                    sendJson(pageSender, exchange, viewer, data.toString());
                 };
                 serve(exchange, identified, pageQueue, reply, body.length);
             }
@@ -173,8 +175,15 @@ final class PageResponder implements AutoCloseable {
         serve(exchange, identified, prometheusQueue, (caller, viewer) -> {
             awaitCurrentData();
             String targets = pages.prometheusTargets(parameters, Viewer.of(member, caller), maxPrometheusChars);
-            prometheusSender.sendJson(exchange, viewer.user(), targets);
+            sendJson(prometheusSender, exchange, viewer, targets);
         });
+    }
+
+    private static void sendJson(ResponseSender sender, HttpServerExchange exchange, Viewer viewer, String json) {
+        byte[] body = (json + "\n").getBytes(StandardCharsets.UTF_8);
+        if (!sender.trySend(exchange, viewer.user(), CompleteHttpResponse.JSON, body)) {
+            throw PageException.outOfMemory();
+        }
     }
 
     private void awaitCurrentData() throws InterruptedException {
@@ -248,7 +257,7 @@ final class PageResponder implements AutoCloseable {
     private void reject(HttpServerExchange exchange, String user, Throwable failure) {
         PageException explained = explain(failure);
         audit(exchange, user, "HTTP " + explained.status());
-        exchange.respond(ResponseSender.error(explained));
+        exchange.respond(explained.toResponse());
     }
 
     static PageException explain(Throwable wrapped) {

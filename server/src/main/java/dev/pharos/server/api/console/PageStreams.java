@@ -15,6 +15,7 @@ import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.api.console.page.Viewer;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
+import dev.pharos.server.network.http.ResponseSender;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.Tenant;
@@ -289,8 +290,8 @@ final class PageStreams implements AutoCloseable {
             account = memory.open(Tenant.of(subject.user(), exchange.remoteAddress()))
                     .evictableBy(this::end);
             if (isOver || !account.tryCharge(Math.max(MIN_STREAM_BYTES, exchange.headBytes()))) {
-                exchange.respond(ResponseSender.error(new PageException(
-                        503, account.tenant() + " has too many open pages; close some pages, or use another member")));
+                String reason = account.tenant() + " has too many open pages; close some pages, or use another member";
+                exchange.respond(new PageException(503, reason).toResponse());
                 return;
             }
             openStreams.add(account.tenant());
@@ -347,7 +348,7 @@ final class PageStreams implements AutoCloseable {
             }
             Optional<Runnable> release = sender.reserve(exchange, subject.user(), message.size(), this::abort);
             if (release.isEmpty()) {
-                exchange.respond(ResponseSender.error(ResponseSender.outOfMemory()));
+                exchange.respond(PageException.outOfMemory().toResponse());
                 onDisconnect();
                 return;
             }

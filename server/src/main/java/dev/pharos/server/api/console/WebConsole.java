@@ -9,6 +9,7 @@ import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.network.http.ResponseSender;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.server.security.ClientCredentials;

@@ -10,6 +10,7 @@ import dev.pharos.server.network.http.HttpConnection;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.http.RequestHead;
+import dev.pharos.server.network.http.ResponseSender;
 import dev.pharos.server.network.http.json.ProtobufJsonWriter;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.server.observation.health.HealthListener;
@@ -19,8 +20,8 @@ import dev.pharos.server.observation.health.ProbeHandlers;
 import dev.pharos.server.observation.health.VersionPage;
 import dev.pharos.wire.internal.Tenant;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.GarbageCollectorMXBean;
@@ -31,6 +32,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -73,15 +75,20 @@ public final class HttpRouter implements RequestHandler {
      * The sources of the monitoring pages.
      *
      * @param executor writes slow pages; rejects them when it is overloaded
+     * @param sender limits the memory of slow pages that clients have not read yet
      */
     public record Monitoring(
-            MemberHealthSource member, HealthListener listener, PageContent metrics, FairExecutor executor) {}
+            MemberHealthSource member,
+            HealthListener listener,
+            PageContent metrics,
+            FairExecutor executor,
+            ResponseSender sender) {}
 
     /** Creates the router for client URLs. Without a gateway, its paths return 404. */
     public static HttpRouter forClients(Monitoring monitoring, Optional<JsonGateway> gateway, HttpAccessPolicy access) {
         Map<String, RequestHandler> pages = monitoringPages(monitoring);
         pages.put("/version", new VersionPage(monitoring.member()));
-        pages.put("/debug/vars", slowPage(VARS_TYPE, HttpRouter::writeDebugVars, monitoring.executor()));
+        pages.put("/debug/vars", slowPage(VARS_TYPE, HttpRouter::writeDebugVars, monitoring));
         return new HttpRouter(pages, gateway, Optional.empty(), Optional.empty(), access);
     }
 
@@ -106,7 +113,7 @@ public final class HttpRouter implements RequestHandler {
         Map<String, RequestHandler> pages =
                 new HashMap<>(new ProbeHandlers(monitoring.member(), monitoring.listener()).pages());
         pages.put("/health", new HealthPage(monitoring.member(), monitoring.listener()));
-        pages.put("/metrics", slowPage(METRICS_TYPE, monitoring.metrics(), monitoring.executor()));
+        pages.put("/metrics", slowPage(METRICS_TYPE, monitoring.metrics(), monitoring));
         return pages;
     }
 
@@ -171,11 +178,11 @@ public final class HttpRouter implements RequestHandler {
     }
 
     /** Returns a handler that writes a page on an executor instead of the event loop. */
-    private static RequestHandler slowPage(String contentType, PageContent content, FairExecutor executor) {
+    private static RequestHandler slowPage(String contentType, PageContent content, Monitoring monitoring) {
         return exchange -> {
+            Executor executor = monitoring.executor().of(Tenant.of(exchange.remoteAddress()));
             try {
-                executor.of(Tenant.of(exchange.remoteAddress()))
-                        .execute(() -> exchange.respond(render(contentType, content)));
+                executor.execute(() -> send(exchange, contentType, content, monitoring.sender()));
             } catch (RejectedExecutionException busy) {
                 exchange.respond(CompleteHttpResponse.error(503, "503 Service Unavailable"));
             }
@@ -183,15 +190,19 @@ public final class HttpRouter implements RequestHandler {
         };
     }
 
-    private static CompleteHttpResponse render(String contentType, PageContent content) {
-        ByteBuf body = Unpooled.buffer();
-        try (ByteBufOutputStream out = new ByteBufOutputStream(body)) {
-            content.write(out);
+    private static void send(
+            HttpServerExchange exchange, String contentType, PageContent content, ResponseSender sender) {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        try {
+            content.write(body);
         } catch (IOException | RuntimeException broken) {
             LOG.log(System.Logger.Level.ERROR, "cannot render a monitoring page", broken);
-            return CompleteHttpResponse.error(500, "500 Internal Server Error");
+            exchange.respond(CompleteHttpResponse.error(500, "500 Internal Server Error"));
+            return;
         }
-        return CompleteHttpResponse.of(200, contentType, body);
+        if (!sender.trySendEvicting(exchange, contentType, body.toByteArray())) {
+            exchange.respond(CompleteHttpResponse.error(503, "not enough memory for this response; try again"));
+        }
     }
 
     /**

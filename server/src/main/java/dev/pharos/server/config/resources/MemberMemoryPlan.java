@@ -275,11 +275,19 @@ public final class MemberMemoryPlan {
         return budget.share(client + "-responses", Math.max(16 * MIB, heapBytes / 32));
     }
 
-    // Direct memory, which is outside the heap and its budget. These limits leave an eighth for Netty's own buffers.
+    // Direct memory, which is outside the heap and its budget. These limits leave a sixteenth for Netty's buffers.
 
     /** Long responses, which are read from the store while they are sent. */
     public ResponseLimits responses(FairExecutor readers) {
         return new ResponseLimits(readers, new FairBudget(PlatformDependent.maxDirectMemory() / 2), rejectedCalls());
+    }
+
+    /**
+     * Metrics that scrapers have not read yet. They are on the heap only until an event loop takes them. They do not
+     * draw from the pool, because operators need them most when the pool is exhausted.
+     */
+    public FairBudget unreadMetrics() {
+        return new FairBudget(heapBytes / 16);
     }
 
     /** Unread responses of streams. */

@@ -2,6 +2,7 @@ package dev.pharos.server.network.http;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import dev.pharos.runtime.budget.ConnectionCloser;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -35,8 +36,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 
 /**
- * One HTTP request and its response. Owned by the event loop of the connection; only {@link #respond} may be called on
- * any thread.
+ * One HTTP request and its response. Owned by the event loop of the connection. Other threads may only call
+ * {@link #respond}, submit tasks, and read the properties of the request and the connection.
  */
 public final class HttpServerExchange {
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
@@ -272,6 +273,11 @@ public final class HttpServerExchange {
     public void abort() {
         markEnded();
         detach(ctx.close());
+    }
+
+    /** Closes the connection at once. With TLS, {@link #abort} would first wait for the client to read. */
+    void disconnect() {
+        ConnectionCloser.abort(ctx.channel());
     }
 
     /** Stops reading the body until {@link #resumeBody}. Data that was already read is still delivered. */

@@ -10,9 +10,11 @@ import dev.pharos.server.listen.fakes.FakeServer;
 import dev.pharos.server.network.FailingAllocator;
 import dev.pharos.server.network.ListenerProtocols;
 import dev.pharos.server.network.RawConnection;
+import dev.pharos.server.network.http.ResponseSender;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.server.observation.health.FakeMember;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -73,7 +75,8 @@ class JsonGatewayTest {
         channel = InProcessChannelBuilder.forName(name).directExecutor().build();
         FakeMember member = new FakeMember();
         router = HttpRouter.forClients(
-                new HttpRouter.Monitoring(member, member, out -> {}, FairExecutor.direct()),
+                new HttpRouter.Monitoring(
+                        member, member, out -> {}, FairExecutor.direct(), new ResponseSender(new FairBudget(1 << 20))),
                 Optional.of(new JsonGateway(
                         channel,
                         FakeServer.MAX_MESSAGE_BYTES,

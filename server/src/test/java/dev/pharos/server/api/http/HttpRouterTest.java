@@ -7,7 +7,9 @@ import dev.pharos.server.api.http.HttpRouter.Monitoring;
 import dev.pharos.server.api.http.HttpRouter.PageContent;
 import dev.pharos.server.network.RawConnection;
 import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.network.http.ResponseSender;
 import dev.pharos.server.observation.health.FakeMember;
+import dev.pharos.wire.internal.FairBudget;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class HttpRouterTest {
     private final FakeMember member = new FakeMember();
+    private final ResponseSender sender = new ResponseSender(new FairBudget(24 << 20));
     private final List<TestHttpServer> servers = new ArrayList<>();
     private final TestHttpServer server = serve(HttpRouter.forClients(
             monitoring(out -> out.write("up 1\n".getBytes(StandardCharsets.UTF_8))),
@@ -40,7 +43,7 @@ class HttpRouterTest {
     }
 
     private Monitoring monitoring(PageContent metrics) {
-        return new Monitoring(member, member, metrics, new FairExecutor(task -> new Thread(task).start(), 10));
+        return new Monitoring(member, member, metrics, new FairExecutor(task -> new Thread(task).start(), 10), sender);
     }
 
     private static HttpAccessPolicy policy(Set<String> hosts, Set<String> origins) {
@@ -183,8 +186,23 @@ class HttpRouterTest {
                 Set.of()));
         assertThat(broken.get("/metrics").statusCode()).isEqualTo(500);
         TestHttpServer busy = serve(HttpRouter.forMonitoring(
-                new Monitoring(member, member, out -> {}, new FairExecutor(Runnable::run, 0)), Set.of()));
+                new Monitoring(member, member, out -> {}, new FairExecutor(Runnable::run, 0), sender), Set.of()));
         assertThat(busy.get("/metrics").statusCode()).isEqualTo(503);
+    }
+
+    @Test
+    void a_client_that_does_not_read_large_metrics_is_disconnected_for_the_next_scraper() throws Exception {
+        // More than half of the budget, and more than the kernel buffers.
+        byte[] page = new byte[16 << 20];
+        TestHttpServer large = serve(HttpRouter.forMonitoring(monitoring(out -> out.write(page)), Set.of()));
+        try (RawConnection stalled = large.connect()) {
+            stalled.send("GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+            assertThat(stalled.readThrough("\r\n\r\n")).startsWith("HTTP/1.1 200");
+
+            assertThat(large.get("/metrics").body().length()).isEqualTo(page.length);
+
+            assertThat(stalled.readToEnd().length()).isLessThan(page.length);
+        }
     }
 
     @Test

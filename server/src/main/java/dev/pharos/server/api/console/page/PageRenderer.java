@@ -12,6 +12,7 @@ import dev.pharos.server.diagnostics.ClusterSnapshot;
 import dev.pharos.server.diagnostics.ClusterUsage;
 import dev.pharos.server.diagnostics.DataComparison;
 import dev.pharos.server.diagnostics.DeletionLog;
+import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.Tenant;
@@ -180,6 +181,16 @@ public final class PageRenderer {
         public PageException(int status, String message) {
             super(message, null, false, false);
             this.status = status;
+        }
+
+        public static PageException outOfMemory() {
+            return new PageException(503, "not enough memory for this response; try again");
+        }
+
+        public CompleteHttpResponse toResponse() {
+            String body = new JsonBuilder().with("error", String.valueOf(getMessage())) + "\n";
+            CompleteHttpResponse response = CompleteHttpResponse.json(status, body);
+            return status == 401 ? response.with("WWW-Authenticate", "Bearer") : response;
         }
 
         public int status() {
