@@ -87,9 +87,7 @@ final class PageStreams implements AutoCloseable {
             .expireAfterWrite(Duration.ofNanos(MIN_INTERVAL_NANOS))
             .maximumWeight(MAX_FIRST_UPDATE_BYTES)
             .weigher((Map.Entry<Subject, Long> key, Update update) ->
-                    update.status().size()
-                            + update.page().size()
-                            + 2 * key.getKey().toString().length())
+                    update.size() + 2 * key.getKey().toString().length())
             .executor(Runnable::run)
             .build();
 
@@ -107,7 +105,11 @@ final class PageStreams implements AutoCloseable {
     private record Subject(String page, Map<String, String> parameters, String user) {}
 
     /** The two events of a message. */
-    private record Update(ByteString status, ByteString page, long pageHash) {}
+    private record Update(ByteString status, ByteString page, long pageHash) {
+        int size() {
+            return status.size() + page.size();
+        }
+    }
 
     PageStreams(
             MemberContext member, PageRenderer pages, ResponseSender sender, FairBudget memory, boolean allowsChanges) {
@@ -278,12 +280,21 @@ final class PageStreams implements AutoCloseable {
             Subject subject = new Subject(page, parameters, viewer.user());
             var key = Map.entry(subject, viewer.authRevision());
             Update recent = firstUpdates.getIfPresent(key);
-            Update first = recent != null ? recent : render(subject, viewer);
-            if (recent == null) {
-                firstUpdates.put(key, first);
-            }
             caller = identified;
-            exchange.executor().execute(() -> subscribe(subject, first));
+            if (recent != null) {
+                exchange.executor().execute(() -> subscribe(subject, recent));
+                return;
+            }
+            Update first = render(subject, viewer);
+            // This thread can render pages faster than a busy event loop takes them. Cache hits are not charged, so a
+            // page must not be cached before its own charge has succeeded.
+            Runnable release = sender.reserve(exchange, subject.user(), first.size(), this::abort)
+                    .orElseThrow(PageException::outOfMemory);
+            firstUpdates.put(key, first);
+            exchange.executor().execute(() -> {
+                release.run();
+                subscribe(subject, first);
+            });
         }
 
         private void subscribe(Subject subject, Update first) {
