@@ -30,6 +30,7 @@ final class NodeComponents<R> {
         SnapshotCoordinator snapshots =
                 new SnapshotCoordinator(options.snapshots(), files, log, executor, onFailure, mailbox);
         AppliedState start = recoverStateMachine(setup.machine, recovered.snapshot());
+        snapshots.countRecovered(recovered.entries(), start.applied());
         this.applier = new Applier<>(
                 setup.machine, start, proposals, snapshots, appliedSinkInto(mailbox), setup.observer, setup.nanoClock);
         this.loop =

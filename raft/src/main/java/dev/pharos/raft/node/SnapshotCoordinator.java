@@ -1,5 +1,6 @@
 package dev.pharos.raft.node;
 
+import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
@@ -9,6 +10,7 @@ import dev.pharos.raft.statemachine.StateMachine;
 import dev.pharos.raft.storage.SnapshotMarker;
 import dev.pharos.raft.transport.Transport;
 import dev.pharos.raft.transport.Transport.SnapshotDelivery;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,6 +46,19 @@ final class SnapshotCoordinator {
         this.executor = executor;
         this.onFailure = onFailure;
         this.toLoop = toLoop;
+    }
+
+    /**
+     * Counts the entries after the last snapshot that the state machine applied before the restart. Otherwise, a member
+     * that restarts often would never take a snapshot, and its log would fill the heap. Call it before any thread starts.
+     */
+    void countRecovered(List<Entry> afterSnapshot, EntryId applied) {
+        for (Entry entry : afterSnapshot) {
+            if (entry.index() <= applied.index()) {
+                entriesSince++;
+                bytesSince += entry.sizeBytes();
+            }
+        }
     }
 
     /** Called by the apply thread after each batch. Takes a snapshot of the state after {@code at} if one is due. */

@@ -3,6 +3,7 @@ package dev.pharos.server.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.HashKVRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(300)
 @Tag("long")
@@ -51,6 +54,40 @@ class StartTest {
             assertThat(all.getCount()).as(server::describe).isEqualTo(KEYS);
             assertThat(all.getHeader().getRevision()).isEqualTo(1 + KEYS / KEYS_OF_A_REQUEST);
             assertThat(hash(connection)).isEqualTo(hash);
+        }
+    }
+
+    /** With this heap, a snapshot is due after about 6 MiB. Each case reaches one limit, and only in the second run. */
+    @ParameterizedTest
+    @CsvSource({"50, 1", "1000, 150000"})
+    void entries_from_before_a_restart_count_towards_the_next_snapshot(int snapshotCount, int valueBytes) {
+        ServerSettings setting =
+                ServerSettings.in(folder).withJvm("-Xmx112m").withFlags("--snapshot-count=" + snapshotCount);
+        try (TestServerProcess server = TestServerProcess.start(setting)) {
+            putThirtyValues(setting, valueBytes);
+            assertThat(server.terminate()).isIn(0, 143);
+            assertThat(hasSavedSnapshot(server)).isFalse();
+        }
+        try (TestServerProcess server = TestServerProcess.start(setting)) {
+            putThirtyValues(setting, valueBytes);
+            Await.until("the member has saved a snapshot", () -> hasSavedSnapshot(server));
+        }
+    }
+
+    private static boolean hasSavedSnapshot(TestServerProcess server) {
+        return server.tail().stream().anyMatch(line -> line.contains("saved snapshot"));
+    }
+
+    private static void putThirtyValues(ServerSettings setting, int valueBytes) {
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("key"))
+                .setValue(ByteString.copyFrom(new byte[valueBytes]))
+                .build();
+        try (PlainGrpcConnection connection =
+                new PlainGrpcConnection(setting.ports().client())) {
+            for (int i = 0; i < 30; i++) {
+                connection.kv().put(put);
+            }
         }
     }
 
