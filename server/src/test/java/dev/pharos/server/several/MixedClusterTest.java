@@ -153,6 +153,23 @@ class MixedClusterTest {
     }
 
     @Test
+    void etcd_learns_the_client_urls_of_a_member_that_starts_while_a_founder_is_missing() {
+        ClusterProcessMember etcd = etcd();
+        ClusterProcessMember late = ours();
+        List<ClusterProcessMember> founders = List.of(etcd, ours(), ours(), late, ours());
+        List<ClusterProcessMember> majority = founders.subList(0, 3);
+        majority.forEach(founder -> founder.launch(founders, "new"));
+        majority.forEach(ClusterProcessMember::awaitReady);
+
+        late.launch(founders, "new");
+        late.awaitReady();
+
+        // The member list of etcd 3.4 is not linearizable.
+        long unused = Await.answer("a put through etcd", () -> etcd.put("key", "value"));
+        assertThat(etcd.members()).anyMatch(member -> member.getClientURLsList().contains(late.clientUrl()));
+    }
+
+    @Test
     void an_etcd_that_leads_sends_a_snapshot_to_ours() {
         ClusterProcessMember etcd = etcd("--snapshot-count=100");
         cluster.foundForPharos(List.of(etcd));

@@ -1,6 +1,7 @@
 package dev.pharos.server.cluster.leader;
 
 import dev.pharos.kvstore.cluster.ClusterState;
+import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -91,11 +92,24 @@ public final class MemberPublisher {
                                 member.ownWrites().publishAttributes(member.memberId(), name, urls, version)));
     }
 
-    /** The lowest version in the cluster: the cluster version if it is set, or else the lowest reported version. */
+    /**
+     * The lowest version in the cluster, which decides the format of the request. etcd 3.4 cannot apply the new format,
+     * and etcd 3.7 ignores the old format.
+     */
     private CompletableFuture<String> lowestVersion(ClusterState cluster) {
-        return cluster.version().isEmpty()
-                ? peerVersions.collect().thenApply(PeerVersionCollector.ServerVersions::lowest)
-                : CompletableFuture.completedFuture(cluster.version());
+        String version = cluster.version();
+        if (version.isEmpty()) {
+            return peerVersions.collect().thenApply(PeerVersionCollector.ServerVersions::lowest);
+        }
+        if (!version.equals(EtcdVersions.LOWEST_CLUSTER)) {
+            return CompletableFuture.completedFuture(version);
+        }
+        // This version is a placeholder until the leader has reached all founders. A founder that does not respond
+        // may be an old etcd, so the old format remains the choice unless a newer etcd is present.
+        return peerVersions
+                .collect()
+                .thenApply(found ->
+                        EtcdVersions.isBelow(EtcdVersions.CLUSTER, found.highest()) ? found.lowest() : version);
     }
 
     private static boolean succeeds(CompletableFuture<?> step) throws InterruptedException {
