@@ -115,9 +115,12 @@ final class BackupRestoreTest {
         }
     }
 
+    /** Changes several bytes, because a compressed file with one flipped bit can still have the same content. */
     private static void damage(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        bytes[bytes.length * 2 / 3] ^= 1;
+        for (int i = 0; i < 8; i++) {
+            bytes[bytes.length * 2 / 3 + i] ^= (byte) 0xff;
+        }
         Files.write(file, bytes);
     }
 
