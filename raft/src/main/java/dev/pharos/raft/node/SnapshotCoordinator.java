@@ -50,7 +50,7 @@ final class SnapshotCoordinator {
 
     /**
      * Counts the entries after the last snapshot that the state machine applied before the restart. Otherwise, a member
-     * that restarts often would never take a snapshot, and its log would fill the heap. Call it before any thread starts.
+     * that restarts often would never take a snapshot, and its log would fill the heap. Called before the start.
      */
     void countRecovered(List<Entry> afterSnapshot, EntryId applied) {
         for (Entry entry : afterSnapshot) {
