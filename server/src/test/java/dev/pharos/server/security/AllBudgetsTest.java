@@ -28,6 +28,10 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -86,6 +90,7 @@ final class AllBudgetsTest {
         List<UserClient> tenants = HOSTILE.stream()
                 .map(name -> UserClient.anonymous(connect()).logIn(name))
                 .toList();
+        Future<?> writes = keepWriting(modest);
 
         for (Attack attack : List.<Attack>of(
                 this::prepare,
@@ -112,11 +117,22 @@ final class AllBudgetsTest {
                             .equals("OK"));
         }
 
+        if (!writes.cancel(false)) {
+            writes.get();
+        }
         assertThat(((RangeResponse) modest.call("Range", "key: 'modest/' range_end: 'modest0'")).getCount())
-                .isEqualTo(2);
+                .isEqualTo(3);
         assertThat(modest.outcome("Lock", "name: 'modest/other' lease: 9")).isEqualTo("OK");
         assertThat(share("keys")).isGreaterThan(0.5);
         Await.until("the plan holds", () -> share("total") <= 1);
+    }
+
+    /** Writes until a call fails. The pool is overdrawn only briefly, in the middle of an attack. */
+    private Future<?> keepWriting(UserClient modest) {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        resources.<AutoCloseable>push(timer::shutdownNow);
+        return timer.scheduleWithFixedDelay(
+                () -> modest.call("Put", "key: 'modest/status'"), 0, 3, TimeUnit.MILLISECONDS);
     }
 
     private interface Attack {

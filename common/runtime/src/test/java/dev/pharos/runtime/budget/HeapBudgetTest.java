@@ -76,6 +76,51 @@ class HeapBudgetTest {
     }
 
     @Test
+    void a_tenant_gets_its_minimum_while_strangers_have_overdrawn_the_pool() {
+        connect(new Tenant(Tenant.Kind.UNIDENTIFIED, "attacker"), 5000);
+        assertThat(fill("before the eviction", parts.get(0), 8)).isEqualTo(2);
+
+        heap.rebalance();
+
+        assertThat(fill("during the eviction", parts.get(0), 8)).isEqualTo(2);
+        assertThat(evicted).containsOnly("attacker");
+    }
+
+    @Test
+    void a_tenant_gets_its_minimum_when_the_pool_has_shrunk_below_its_use() {
+        heap.measure("keys", 40 * MIB, keyBytes::get);
+        fill("greedy", parts.get(0), Integer.MAX_VALUE);
+        keyBytes.set(40 * MIB);
+        heap.rebalance();
+
+        assertThat(fill("modest", parts.get(0), 8)).isEqualTo(2);
+    }
+
+    /** Lets 5,000 tenants ask for 16 KiB each, and returns the bytes that they got. */
+    private long admitCrowd(String name) {
+        long before = total();
+        for (int i = 0; i < 5000; i++) {
+            parts.get(i % 2).open(new Tenant(Tenant.Kind.USER, name + i)).tryCharge(16 << 10);
+        }
+        return total() - before;
+    }
+
+    @Test
+    void small_tenants_add_a_limited_amount_each_time_that_the_pool_is_overdrawn() {
+        Account flood = heap.share("requests", 80 * MIB).open(new Tenant(Tenant.Kind.UNIDENTIFIED, "attacker"));
+        for (String crowd : List.of("first", "second", "third")) {
+            flood.charge(70 * MIB);
+            assertThat(admitCrowd(crowd)).isBetween(MIB, 2 * MIB);
+            flood.release(70 * MIB);
+        }
+    }
+
+    @Test
+    void small_tenants_alone_cannot_overdraw_the_pool() {
+        assertThat(admitCrowd("small")).isBetween(63 * MIB, heap.capacityBytes());
+    }
+
+    @Test
     void strangers_with_many_addresses_are_evicted_as_one_tenant() {
         fill("modest", parts.get(0), 64);
         for (int address = 0; address < 4000; address++) {

@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * known, and the pool shrinks when the store grows. An account may therefore name an action that frees its memory.
  * {@link #evictDownTo} runs those actions, beginning with the largest accounts of the tenants that hold the most.
  *
+ * <p><b>Overdraft.</b> Until the evicted accounts have released their memory, a pool can hold more than its capacity.
+ * Tenants still get their minimum share during that time, or anyone could have all calls rejected by sending incomplete
+ * requests. Together, they can add at most 1/32 of the capacity in this way.
+ *
  * <p><b>State.</b> The shares form a tree: the budget, its tenants, their connections. A share exists only while it
  * holds something, so idle tenants cost nothing. One lock covers a pool and all its budgets, because a charge must be
  * added to both trees atomically. Eviction actions and rejection callbacks run without the lock.
@@ -40,6 +44,7 @@ public final class FairBudget {
     private static final int RESERVE_DIVISOR = 8;
     private static final int SMALL_DIVISOR = 1024;
     private static final int ANONYMOUS_DIVISOR = 16;
+    private static final int OVERDRAFT_DIVISOR = 32;
 
     /** Guards the shares and accounts of a pool and of all its budgets. */
     private final Object lock;
@@ -53,6 +58,12 @@ public final class FairBudget {
 
     /** The accounts that hold memory and can free it, oldest first. A pool lists the accounts of all its budgets. */
     private final Set<Account> evictable = new LinkedHashSet<>();
+
+    /** What all tenants hold within their minimum shares. */
+    private long guaranteedBytes;
+
+    /** The value of {@link #guaranteedBytes} when the pool was last within its capacity. */
+    private long guaranteedBytesBeforeOverdraft;
 
     /** Creates a budget without a parent, for memory outside the heap or within a part of a memory plan. */
     public FairBudget(long capacityBytes) {
@@ -206,7 +217,7 @@ public final class FairBudget {
             long all = parent.limit(false);
             long left = withoutReserve(all) - (parent.heldBytes - heldBytes);
             long least = all / SMALL_DIVISOR;
-            if (parent == root && minShareBytes > 0) {
+            if (hasMinimum()) {
                 least = Math.max(minShareBytes, (all - all / 32 - (parent.heldBytes - heldBytes)) / 4);
             }
             long limit = Math.max(least, isFirstCharge ? left : left - left / 4);
@@ -214,7 +225,19 @@ public final class FairBudget {
         }
 
         boolean hasRoom(long bytes) {
-            return heldBytes + bytes <= limit(heldBytes == 0) && (parent == null || parent.hasRoom(bytes));
+            return heldBytes + bytes <= limit(heldBytes == 0)
+                    && (parent == null || parent.hasRoom(bytes) || mayOverdraw(bytes));
+        }
+
+        /** If small tenants fill the pool themselves, an overdraft would only evict one of them for another. */
+        private boolean mayOverdraw(long bytes) {
+            long all = root.maxBytes;
+            long limit = Math.min(withoutReserve(all), guaranteedBytesBeforeOverdraft + all / OVERDRAFT_DIVISOR);
+            return hasMinimum() && heldBytes + bytes <= minShareBytes && guaranteedBytes + bytes <= limit;
+        }
+
+        private boolean hasMinimum() {
+            return parent == root && minShareBytes > 0;
         }
 
         boolean isOverdrawn() {
@@ -222,6 +245,9 @@ public final class FairBudget {
         }
 
         void add(long bytes, long evicted) {
+            if (hasMinimum()) {
+                guaranteedBytes += Math.min(heldBytes + bytes, minShareBytes) - Math.min(heldBytes, minShareBytes);
+            }
             heldBytes += bytes;
             evictedBytes += evicted;
             if (parent != null) {
@@ -229,6 +255,8 @@ public final class FairBudget {
                     parent.children.remove(key);
                 }
                 parent.add(bytes, evicted);
+            } else if (heldBytes <= maxBytes) {
+                guaranteedBytesBeforeOverdraft = guaranteedBytes;
             }
         }
     }
