@@ -10,6 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Phaser;
 
 /**
  * Compares one Pharos member with etcd: {@code CompareMain --etcd PATH --pharos "COMMAND" --scale quick|full}. The
@@ -17,8 +23,18 @@ import java.util.List;
  * {@code --etcd}, it compares two builds of Pharos, and exits with 1 if the second one needs more processor time.
  */
 public final class CompareMain {
-    private static final List<String> NAMES =
-            List.of("etcd", "baseline", "pharos", "scale", "leases", "lease-seconds", "work", "only", "servers", "out");
+    private static final List<String> NAMES = List.of(
+            "etcd",
+            "baseline",
+            "pharos",
+            "scale",
+            "leases",
+            "lease-seconds",
+            "work",
+            "only",
+            "servers",
+            "rounds",
+            "out");
     /** Below the range of ephemeral ports: a connection that uses the port would keep the server from starting. */
     private static final int ETCD_PORT = 23790;
 
@@ -34,14 +50,17 @@ public final class CompareMain {
         this.options = options;
     }
 
-    public static void main(String[] arguments) throws IOException, InterruptedException {
+    public static void main(String[] arguments) throws IOException, InterruptedException, ExecutionException {
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         Options options = Options.read(List.of(arguments), NAMES);
-        if (arguments.length % 2 == 1 || !options.has("pharos")) {
-            out.println("usage: --etcd PROGRAM|--baseline \"COMMAND\" --pharos \"COMMAND\" [--scale smoke|quick|full]");
-            out.println("       [--only load,load] [--servers A|B|ABBA, A is etcd] [--out FILE]");
-            out.println("       [--leases NUMBER] [--lease-seconds SECONDS] [--work FOLDER]");
-            return;
+        boolean mixesForms =
+                options.has("baseline") ? options.has("etcd") || options.has("servers") : options.has("rounds");
+        if (mixesForms || !options.has("pharos")) {
+            out.println("usage: --pharos COMMAND --etcd PROGRAM [--servers A|B|ABBA, A is etcd] [OPTION]...");
+            out.println("       --pharos COMMAND --baseline COMMAND [--rounds NUMBER] [OPTION]...");
+            out.println("options: --scale smoke|quick|full, --only LOAD,LOAD, --out FILE, --work FOLDER,");
+            out.println("         --leases NUMBER, --lease-seconds SECONDS");
+            System.exit(2);
         }
         if (!new CompareMain(out, options).run()) {
             System.exit(1);
@@ -49,25 +68,67 @@ public final class CompareMain {
     }
 
     /** Returns false if there is a regression against the baseline. */
-    private boolean run() throws IOException, InterruptedException {
-        Scale scale = scale();
+    private boolean run() throws IOException, InterruptedException, ExecutionException {
+        Loads.requireKnown(options.text("only", "warm-up").split(","));
         Path work = Files.createDirectories(Path.of(options.text("work", "target/compare")));
-        String rival = options.has("baseline") ? "baseline" : "etcd";
-        ServerKind theirs = new ServerKind(rival, command(options.text(rival, "etcd")), ETCD_PORT);
         ServerKind ours = new ServerKind("Pharos", command(options.text("pharos", "")), PHAROS_PORT);
-        String order = options.text("servers", scale.equals(Scale.FULL) ? "ABBA" : "AB");
+        if (!options.has("baseline")) {
+            runInTurn(new ServerKind("etcd", command(options.text("etcd", "etcd")), ETCD_PORT), ours, work);
+            publish(new Report(others, pharos).markdown());
+            return true;
+        }
+        runTogether(new ServerKind("baseline", command(options.text("baseline", "")), ETCD_PORT), ours, work);
+        BaselineReport report = new BaselineReport(others, pharos);
+        publish(report.markdown());
+        return report.problems().isEmpty();
+    }
+
+    /** Gives each server the whole machine, as throughput and latency require. */
+    private void runInTurn(ServerKind theirs, ServerKind ours, Path work) throws InterruptedException {
+        String order = options.text("servers", scale().equals(Scale.FULL) ? "ABBA" : "AB");
         for (int i = 0; i < order.length(); i++) {
             boolean first = order.charAt(i) == 'A';
-            visit(first ? theirs : ours, first ? others : pharos, scale, work.resolve("visit-" + i));
+            visit(first ? theirs : ours, first ? others : pharos, work.resolve("visit-" + i), new Phaser(1));
         }
-        Report report = new Report(rival, others, pharos);
-        List<String> regressions = options.has("baseline") ? report.regressions() : List.of();
-        String table = report.markdown() + String.join("", regressions);
+    }
+
+    /**
+     * Runs each load against both servers at the same time. On a shared host, the processor time of the same work
+     * changes from one minute to the next by more than the differences that the comparison must find.
+     */
+    private void runTogether(ServerKind theirs, ServerKind ours, Path work)
+            throws InterruptedException, ExecutionException {
+        ExecutorService threads = Executors.newFixedThreadPool(2);
+        try {
+            for (int round = 0; round < options.number("rounds", 5); round++) {
+                Phaser barrier = new Phaser(2);
+                Path folder = work.resolve("round-" + round);
+                for (Future<?> visit : threads.invokeAll(List.of(
+                        visitTask(theirs, others, folder, barrier), visitTask(ours, pharos, folder, barrier)))) {
+                    visit.get();
+                }
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private Callable<Results> visitTask(ServerKind kind, Results results, Path folder, Phaser barrier) {
+        return () -> {
+            try {
+                visit(kind, results, folder.resolve(kind.name()), barrier);
+                return results;
+            } finally {
+                barrier.arriveAndDeregister();
+            }
+        };
+    }
+
+    private void publish(String table) throws IOException {
         out.println(table);
         if (options.has("out")) {
             Files.writeString(Path.of(options.text("out", "")), table);
         }
-        return regressions.isEmpty();
     }
 
     private Scale scale() {
@@ -76,7 +137,7 @@ public final class CompareMain {
                 options.number("lease-seconds", scale.leaseSeconds()));
     }
 
-    private void visit(ServerKind kind, Results results, Scale scale, Path folder) throws InterruptedException {
+    private void visit(ServerKind kind, Results results, Path folder, Phaser barrier) throws InterruptedException {
         List<List<Load>> stores = new ArrayList<>(List.of(Loads.SMALL, Loads.STRESS, Loads.MILLION, Loads.STARTS));
         if (options.has("only")) {
             stores.add(Loads.TEN_MILLION);
@@ -86,7 +147,8 @@ public final class CompareMain {
                     .filter(load -> options.chooses("only", load.name()))
                     .toList();
             if (chosen.stream().anyMatch(load -> !load.name().equals("warm-up"))) {
-                ComparisonPlan plan = new ComparisonPlan(scale, chosen, out::println);
+                ComparisonPlan plan =
+                        new ComparisonPlan(scale(), chosen, barrier, line -> out.println(kind.name() + ": " + line));
                 LoadRun.run(plan, kind, folder.resolve("store-" + store), results);
             }
         }

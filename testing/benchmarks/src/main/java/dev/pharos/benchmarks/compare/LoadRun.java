@@ -8,27 +8,23 @@ import dev.pharos.benchmarks.load.LoadResult;
 import dev.pharos.benchmarks.load.ProcessUsage;
 import dev.pharos.benchmarks.load.Requests;
 import java.nio.file.Path;
-import java.util.function.Consumer;
 
 /**
- * One run of loads against one server, with what they need and with methods to record their results. Owned by the main
- * thread.
+ * One run of loads against one server, with what they need and with methods to record their results. Not thread-safe.
  */
 final class LoadRun {
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final ByteString FIRST_KEY = Requests.key(0, 16);
 
-    private final Scale scale;
+    private final ComparisonPlan plan;
     private final Results results;
-    private final Consumer<String> progress;
     private String loadName = "";
     private RunningServer server;
 
-    private LoadRun(RunningServer server, Scale scale, Results results, Consumer<String> progress) {
+    private LoadRun(RunningServer server, ComparisonPlan plan, Results results) {
         this.server = server;
-        this.scale = scale;
+        this.plan = plan;
         this.results = results;
-        this.progress = progress;
     }
 
     /** Runs the loads in a folder of their own. If one fails, records that and continues with the next one. */
@@ -40,7 +36,7 @@ final class LoadRun {
             results.failed("start", String.valueOf(failure.getMessage()));
             return;
         }
-        LoadRun run = new LoadRun(server, plan.scale(), results, plan.progress());
+        LoadRun run = new LoadRun(server, plan, results);
         try {
             for (Load load : plan.loads()) {
                 run.run(load, folder);
@@ -52,12 +48,13 @@ final class LoadRun {
 
     private void run(Load load, Path folder) throws InterruptedException {
         loadName = load.name();
-        progress.accept(server.kind().name() + ": " + loadName);
+        plan.barrier().arriveAndAwaitAdvance();
+        plan.progress().accept(loadName);
         try {
             load.step().run(this);
         } catch (LoadException failure) {
             results.failed(loadName, String.valueOf(failure.getMessage()));
-            progress.accept("failed: " + failure.getMessage());
+            plan.progress().accept("failed: " + failure.getMessage());
             if (!server.isAlive()) {
                 server = RunningServer.start(server.kind(), folder, FIRST_KEY);
             }
@@ -65,7 +62,7 @@ final class LoadRun {
     }
 
     Scale scale() {
-        return scale;
+        return plan.scale();
     }
 
     ServerKind kind() {
@@ -99,11 +96,12 @@ final class LoadRun {
 
     void add(Row row, double value) {
         results.add(row, value);
-        progress.accept("  " + row.title + ": " + Report.number(value) + " " + row.unit);
+        plan.progress().accept("  " + row.title + ": " + Report.number(value) + " " + row.unit);
     }
 
     /** Runs a load and measures the processor time of server, generator and all other processes. */
     MeasuredResult meter(Measured measured) throws InterruptedException {
+        plan.barrier().arriveAndAwaitAdvance();
         long self = ProcessHandle.current().pid();
         double machine = ProcessUsage.machineBusySeconds();
         double ours = ProcessUsage.of(self).cpuSeconds();
@@ -125,8 +123,8 @@ final class LoadRun {
      * and lets the server finish the work that earlier loads have left.
      */
     MeasuredResult meterWarm(LoadFor load) throws InterruptedException {
-        load.run(LoadLength.seconds(Math.max(1, scale.seconds() / 2)));
-        return meter(() -> load.run(LoadLength.seconds(scale.seconds())));
+        load.run(LoadLength.seconds(Math.max(1, scale().seconds() / 2)));
+        return meter(() -> load.run(LoadLength.seconds(scale().seconds())));
     }
 
     /** A load that can be interrupted. */

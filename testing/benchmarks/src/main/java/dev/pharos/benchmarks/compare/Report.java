@@ -1,61 +1,36 @@
 package dev.pharos.benchmarks.compare;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
-import java.util.stream.Stream;
 
-/** Formats the results as a Markdown table. */
+/** Formats the comparison with etcd as a Markdown table. */
 final class Report {
     private static final double NOISY_SHARE = 0.05;
 
-    /** Smaller differences between the medians occur between runs of the same build. */
-    private static final double TOLERATED_FACTOR = 1.15;
-
-    private final String rival;
     private final Results others;
     private final Results pharos;
 
-    Report(String rival, Results others, Results pharos) {
-        this.rival = rival;
+    Report(Results others, Results pharos) {
         this.others = others;
         this.pharos = pharos;
     }
 
     String markdown() {
         StringBuilder text = new StringBuilder();
-        text.append("| load | unit | " + rival + " | Pharos | better by | goal |\n|---|---|---|---|---|---|\n");
+        text.append("| load | unit | etcd | Pharos | better by | goal |\n|---|---|---|---|---|---|\n");
         for (Row row : Row.values()) {
             if (!Double.isNaN(others.median(row)) || !Double.isNaN(pharos.median(row))) {
                 text.append(line(row));
             }
         }
         text.append('\n');
-        failures(text, rival, others);
+        failures(text, "etcd", others);
         failures(text, "Pharos", pharos);
-        noise(text, rival, others);
+        noise(text, "etcd", others);
         noise(text, "Pharos", pharos);
         client(text);
         return text.toString();
-    }
-
-    /**
-     * Returns a line for each load that has failed, and for each one whose requests need clearly more processor time
-     * than on the other server: in the median, and in every pair of runs.
-     */
-    List<String> regressions() {
-        Stream<String> failed = Stream.of(others, pharos)
-                .flatMap(results -> results.failures().keySet().stream())
-                .distinct()
-                .map(load -> "- **Not compared:** " + load + "\n");
-        Stream<String> slower = Stream.of(Row.values())
-                .filter(row -> row.unit.startsWith("us CPU"))
-                .filter(row -> pharos.median(row) > TOLERATED_FACTOR * others.median(row))
-                .filter(row -> pharos.min(row) > others.greatest(row))
-                .map(row -> "- **Regression:** " + row.title + " needs "
-                        + number(pharos.median(row) / others.median(row)) + " times the processor time\n");
-        return Stream.concat(failed, slower).toList();
     }
 
     private String line(Row row) {
@@ -76,7 +51,7 @@ final class Report {
         return number(goal.getAsDouble()) + (reached ? ", reached" : ", **missed**");
     }
 
-    private static String cell(Results results, Row row) {
+    static String cell(Results results, Row row) {
         double median = results.median(row);
         if (Double.isNaN(median)) {
             return "";
@@ -87,7 +62,7 @@ final class Report {
         return number(median) + (spread ? " (" + number(min) + "-" + number(greatest) + ")" : "");
     }
 
-    private static void failures(StringBuilder text, String name, Results results) {
+    static void failures(StringBuilder text, String name, Results results) {
         results.failures()
                 .forEach((load, message) -> text.append("- **" + name + " failed** " + load + ": " + message + "\n"));
     }

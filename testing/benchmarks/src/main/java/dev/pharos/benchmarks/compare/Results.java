@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** All results of one server, with one value per run, and the loads that failed. Owned by the main thread. */
+/** All results of one server, with one value per run, and the loads that failed. Not thread-safe. */
 final class Results {
     private final Map<Row, List<Double>> values = new EnumMap<>(Row.class);
     private final Map<String, String> failures = new TreeMap<>();
@@ -29,6 +29,20 @@ final class Results {
     void circumstances(String load, double foreignShare, double clientMicros) {
         foreign.merge(load, foreignShare, Math::max);
         client.merge(load, clientMicros, Math::max);
+    }
+
+    /** Divides each value by that of the same run of another server. Omits rows in which a run is missing. */
+    Results dividedBy(Results other) {
+        Results ratios = new Results();
+        values.forEach((row, dividends) -> {
+            List<Double> divisors = other.values.getOrDefault(row, List.of());
+            if (divisors.size() == dividends.size()) {
+                for (int run = 0; run < dividends.size(); run++) {
+                    ratios.add(row, dividends.get(run) / divisors.get(run));
+                }
+            }
+        });
+        return ratios;
     }
 
     double median(Row row) {

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A running server process with its data folder. Owned by the main thread. */
+/** A running server process with its data folder. Not thread-safe. */
 final class RunningServer {
     private static final MethodDescriptor<byte[], byte[]> RANGE = RawMethods.of(KVGrpc.getRangeMethod());
     /** Both servers log this text when they begin to serve. */

@@ -10,7 +10,8 @@
  *                                 RunningServer (own process, own fresh folder, one at a time)
  * </pre>
  *
- * <p>Threads: the main thread, one load after the other.
+ * <p>Threads: the main thread, one load after the other. A comparison with an earlier build runs both servers at once,
+ * with one thread for each, and ends in a {@link BaselineReport}.
  */
 @NullMarked
 package dev.pharos.benchmarks.compare;
