@@ -32,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -55,6 +56,7 @@ final class AllBudgetsTest {
     private static final String FILLING = "x".repeat(1_400_000);
 
     private final ResourceStack resources = new ResourceStack();
+    private final AtomicInteger completedWrites = new AtomicInteger();
     private TestServerProcess server;
     private int port;
     private UserClient root;
@@ -117,6 +119,8 @@ final class AllBudgetsTest {
                             .equals("OK"));
         }
 
+        int written = completedWrites.get();
+        Await.until("the writer is not stuck", () -> writes.isDone() || completedWrites.get() > written);
         if (!writes.cancel(false)) {
             writes.get();
         }
@@ -131,8 +135,11 @@ final class AllBudgetsTest {
     private Future<?> keepWriting(UserClient modest) {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         resources.<AutoCloseable>push(timer::shutdownNow);
-        return timer.scheduleWithFixedDelay(
-                () -> modest.call("Put", "key: 'modest/status'"), 0, 3, TimeUnit.MILLISECONDS);
+        Runnable write = () -> {
+            modest.call("Put", "key: 'modest/status'");
+            completedWrites.incrementAndGet();
+        };
+        return timer.scheduleWithFixedDelay(write, 0, 3, TimeUnit.MILLISECONDS);
     }
 
     private interface Attack {

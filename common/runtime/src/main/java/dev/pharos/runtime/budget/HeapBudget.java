@@ -17,14 +17,14 @@ import java.util.stream.Stream;
  * of a member. What the measured parts leave is the <em>pool</em>, from which the <em>shared</em> parts draw: the
  * memory that clients make the process hold. The limits of the shared parts add up to more than the pool, so that any
  * single part can be large. Their total use is limited by the pool: a charge that does not fit into the pool is
- * rejected, and when the pool shrinks, {@link #rebalance} evicts the calls and connections of the tenants that hold the
+ * rejected unless its tenant holds very little, and when the pool shrinks, {@link #rebalance} evicts the calls and connections of the tenants that hold the
  * most.
  */
 public final class HeapBudget {
     /** How often a process calls {@link #rebalance}. The heap above the capacity absorbs the growth in between. */
     public static final Duration REBALANCE_INTERVAL = Duration.ofMillis(100);
 
-    /** Enough for a tenant with a few locks, registrations and watches, regardless of other tenants. */
+    /** Enough for a tenant with a few locks, registrations and watches. */
     private static final long MIN_SHARE_BYTES = 128 << 10;
 
     private final long capacityBytes;
@@ -38,7 +38,8 @@ public final class HeapBudget {
     public HeapBudget(long heapBytes) {
         // The rest is for the garbage collector, which also loses a part of each region to large arrays.
         this.capacityBytes = heapBytes / 100 * 85;
-        this.pool = new FairBudget(null, capacityBytes, MIN_SHARE_BYTES, tenant -> {});
+        // The charge for a call grows with the heap, so the minimum share must grow, too.
+        this.pool = new FairBudget(null, capacityBytes, Math.max(MIN_SHARE_BYTES, heapBytes / 4096), tenant -> {});
     }
 
     /** Returns how much of the heap all parts may use together. */

@@ -96,6 +96,14 @@ class HeapBudgetTest {
         assertThat(fill("modest", parts.get(0), 8)).isEqualTo(2);
     }
 
+    @Test
+    void the_minimum_grows_with_the_heap() {
+        HeapBudget large = new HeapBudget(16_384 * MIB);
+        large.share("requests", MIB).open(Tenant.SERVER).charge(large.capacityBytes());
+
+        assertThat(fill("modest", large.share("calls", 8192 * MIB), 100)).isEqualTo(64);
+    }
+
     /** Lets 5,000 tenants ask for 16 KiB each, and returns the bytes that they got. */
     private long admitCrowd(String name) {
         long before = total();

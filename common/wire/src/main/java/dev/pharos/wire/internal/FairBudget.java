@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * anonymous tenants also count as one tenant, which gets at most a sixteenth.
  *
  * <p><b>Parent.</b> A budget that a {@code HeapBudget} has created also charges everything to the pool of its process,
- * in which tenants have shares by the same rule. A charge must fit into both. The pool can shrink, and also contains
+ * in which tenants have shares by the same rule. A charge must fit into both, except in an overdraft. The pool can shrink, and also contains
  * memory that bypassed admission, so the reserve may be in use. A tenant can therefore always get a quarter of what the
  * other tenants actually leave free, apart from the last 1/32.
  *
@@ -53,7 +53,7 @@ public final class FairBudget {
     private final Share root;
     private final Consumer<Tenant> onRejection;
 
-    /** The guaranteed share of each tenant of a pool, regardless of other tenants; 0 for other budgets. */
+    /** The minimum share of each tenant of a pool; 0 for other budgets. */
     private final long minShareBytes;
 
     /** The accounts that hold memory and can free it, oldest first. A pool lists the accounts of all its budgets. */
@@ -226,11 +226,11 @@ public final class FairBudget {
 
         boolean hasRoom(long bytes) {
             return heldBytes + bytes <= limit(heldBytes == 0)
-                    && (parent == null || parent.hasRoom(bytes) || mayOverdraw(bytes));
+                    && (parent == null || parent.hasRoom(bytes) || fitsInMinimum(bytes));
         }
 
         /** If small tenants fill the pool themselves, an overdraft would only evict one of them for another. */
-        private boolean mayOverdraw(long bytes) {
+        private boolean fitsInMinimum(long bytes) {
             long all = root.maxBytes;
             long limit = Math.min(withoutReserve(all), guaranteedBytesBeforeOverdraft + all / OVERDRAFT_DIVISOR);
             return hasMinimum() && heldBytes + bytes <= minShareBytes && guaranteedBytes + bytes <= limit;
@@ -382,6 +382,15 @@ public final class FairBudget {
                 boolean isOverdrawn = share().isOverdrawn() || (shareOfPool != null && shareOfPool.isOverdrawn());
                 add(0);
                 return isOverdrawn;
+            }
+        }
+
+        /** Returns what the tenant holds of this budget, together with those that count as the same tenant. */
+        public long tenantBytes() {
+            synchronized (lock) {
+                Share group = groupOf(tenant);
+                group.add(0, 0);
+                return group.heldBytes;
             }
         }
 

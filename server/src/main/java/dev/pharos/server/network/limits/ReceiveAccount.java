@@ -57,11 +57,17 @@ public final class ReceiveAccount {
         long capacity = budget.memory().capacityBytes();
         if (growth > 0 && budget.heldBytes() > capacity) {
             budget.memory().evictDownTo(capacity);
-            if (budget.heldBytes() > capacity + capacity / 2) {
+            if (budget.heldBytes() > hardLimit(capacity)) {
                 // Larger connections have not dropped their data yet, because their event loops are busy reading.
                 evict();
             }
         }
+    }
+
+    /** Large tenants reach their limit first, so that their flood leaves room for the requests of small ones. */
+    private long hardLimit(long capacity) {
+        boolean isSmall = memory.tenantBytes() <= capacity / 16;
+        return capacity + capacity / 2 + (isSmall ? capacity / 8 : 0);
     }
 
     /** Asks the event loop to drop the buffered data. Thread-safe. */

@@ -107,6 +107,24 @@ class ReceiveBudgetTest {
     }
 
     @Test
+    void a_small_tenant_is_not_refused_in_place_of_a_flood_on_a_slow_event_loop() {
+        for (int i = 0; i < 100; i++) {
+            new Connection("greedy").buffers(5 * KIB);
+        }
+        Connection modest = new Connection("modest").buffers(5 * KIB);
+        runLoop();
+        assertThat(modest.rejected).isZero();
+    }
+
+    @Test
+    void many_small_tenants_do_not_let_the_budget_grow() {
+        for (int i = 0; i < 100; i++) {
+            new Connection("small" + i).buffers(5 * KIB);
+        }
+        assertThat(budget.heldBytes()).isLessThan(165 * KIB);
+    }
+
+    @Test
     void a_late_rejection_has_no_effect() {
         Connection large = new Connection().buffers(90 * KIB);
         new Connection().buffers(20 * KIB);
