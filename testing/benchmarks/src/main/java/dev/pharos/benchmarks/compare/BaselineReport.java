@@ -21,7 +21,8 @@ final class BaselineReport {
         this.pharos = pharos;
         this.ratios = pharos.dividedBy(baseline);
         this.rows = Stream.of(Row.values())
-                .filter(row -> row.unit.startsWith("us CPU") && !Double.isNaN(ratios.median(row)))
+                .filter(row -> row.unit.startsWith("us CPU")
+                        && !(Double.isNaN(baseline.median(row)) && Double.isNaN(pharos.median(row))))
                 .toList();
     }
 
@@ -44,11 +45,17 @@ final class BaselineReport {
         StringBuilder text = new StringBuilder();
         Report.failures(text, "baseline", baseline);
         Report.failures(text, "Pharos", pharos);
+        if (!text.isEmpty()) {
+            // After a failure, the servers are no longer in step or equally warm.
+            return text.toString();
+        }
         if (rows.isEmpty()) {
-            text.append("- **Nothing was compared:** no load measured the processor time of both builds\n");
+            text.append("- **Nothing was compared:** no load measured the processor time\n");
         }
         for (Row row : rows) {
-            if (ratios.median(row) > TOLERATED_RATIO) {
+            if (Double.isNaN(ratios.median(row)) || ratios.min(row) == 0) {
+                text.append("- **Not compared:** " + row.title + " was not measured in every round\n");
+            } else if (ratios.median(row) > TOLERATED_RATIO) {
                 text.append("- **Regression:** " + row.title + " needs " + Report.number(ratios.median(row))
                         + " times the processor time\n");
             }

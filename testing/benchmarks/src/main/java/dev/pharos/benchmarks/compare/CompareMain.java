@@ -42,34 +42,46 @@ public final class CompareMain {
 
     private final PrintStream out;
     private final Options options;
+    private final Scale scale;
     private final Results others = new Results();
     private final Results pharos = new Results();
 
     private CompareMain(PrintStream out, Options options) {
         this.out = out;
         this.options = options;
+        this.scale = scaleOf(options);
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException, ExecutionException {
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
-        Options options = Options.read(List.of(arguments), NAMES);
-        boolean mixesForms =
-                options.has("baseline") ? options.has("etcd") || options.has("servers") : options.has("rounds");
-        if (mixesForms || !options.has("pharos")) {
+        try {
+            if (!new CompareMain(out, readOptions(arguments)).run()) {
+                System.exit(1);
+            }
+        } catch (IllegalArgumentException mistake) {
+            out.println(mistake.getMessage());
             out.println("usage: --pharos COMMAND --etcd PROGRAM [--servers A|B|ABBA, A is etcd] [OPTION]...");
             out.println("       --pharos COMMAND --baseline COMMAND [--rounds NUMBER] [OPTION]...");
             out.println("options: --scale smoke|quick|full, --only LOAD,LOAD, --out FILE, --work FOLDER,");
             out.println("         --leases NUMBER, --lease-seconds SECONDS");
             System.exit(2);
         }
-        if (!new CompareMain(out, options).run()) {
-            System.exit(1);
+    }
+
+    private static Options readOptions(String[] arguments) {
+        Options options = Options.read(List.of(arguments), NAMES);
+        if (!options.has("pharos")) {
+            throw new IllegalArgumentException("--pharos is required");
         }
+        if (options.has("baseline") ? options.has("etcd") || options.has("servers") : options.has("rounds")) {
+            throw new IllegalArgumentException("--rounds requires --baseline, which excludes --etcd and --servers");
+        }
+        Loads.requireKnown(options.text("only", "warm-up").split(","));
+        return options;
     }
 
     /** Returns false if there is a regression against the baseline. */
     private boolean run() throws IOException, InterruptedException, ExecutionException {
-        Loads.requireKnown(options.text("only", "warm-up").split(","));
         Path work = Files.createDirectories(Path.of(options.text("work", "target/compare")));
         ServerKind ours = new ServerKind("Pharos", command(options.text("pharos", "")), PHAROS_PORT);
         if (!options.has("baseline")) {
@@ -85,7 +97,7 @@ public final class CompareMain {
 
     /** Gives each server the whole machine, as throughput and latency require. */
     private void runInTurn(ServerKind theirs, ServerKind ours, Path work) throws InterruptedException {
-        String order = options.text("servers", scale().equals(Scale.FULL) ? "ABBA" : "AB");
+        String order = options.text("servers", scale.equals(Scale.FULL) ? "ABBA" : "AB");
         for (int i = 0; i < order.length(); i++) {
             boolean first = order.charAt(i) == 'A';
             visit(first ? theirs : ours, first ? others : pharos, work.resolve("visit-" + i), new Phaser(1));
@@ -100,7 +112,12 @@ public final class CompareMain {
             throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try {
-            for (int round = 0; round < options.number("rounds", 5); round++) {
+            for (int round = 1;
+                    round <= options.number("rounds", 5)
+                            && others.failures().isEmpty()
+                            && pharos.failures().isEmpty();
+                    round++) {
+                out.println("round " + round);
                 Phaser barrier = new Phaser(2);
                 Path folder = work.resolve("round-" + round);
                 for (Future<?> visit : threads.invokeAll(List.of(
@@ -131,8 +148,8 @@ public final class CompareMain {
         }
     }
 
-    private Scale scale() {
-        Scale scale = Scale.parse(options.text("scale", "quick"));
+    private static Scale scaleOf(Options options) {
+        Scale scale = Scale.parse(options.text("scale", options.has("baseline") ? "full" : "quick"));
         return scale.withLeases((int) options.number("leases", scale.leases()), (int)
                 options.number("lease-seconds", scale.leaseSeconds()));
     }
@@ -148,7 +165,7 @@ public final class CompareMain {
                     .toList();
             if (chosen.stream().anyMatch(load -> !load.name().equals("warm-up"))) {
                 ComparisonPlan plan =
-                        new ComparisonPlan(scale(), chosen, barrier, line -> out.println(kind.name() + ": " + line));
+                        new ComparisonPlan(scale, chosen, barrier, line -> out.println(kind.name() + ": " + line));
                 LoadRun.run(plan, kind, folder.resolve("store-" + store), results);
             }
         }

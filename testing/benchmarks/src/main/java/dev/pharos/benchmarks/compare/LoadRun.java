@@ -41,6 +41,8 @@ final class LoadRun {
             for (Load load : plan.loads()) {
                 run.run(load, folder);
             }
+        } catch (LoadException failure) {
+            results.failed("restart", String.valueOf(failure.getMessage()));
         } finally {
             run.server.discard();
         }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A running server process with its data folder. Not thread-safe. */
 final class RunningServer {
@@ -62,16 +63,15 @@ final class RunningServer {
             Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
             return process;
         } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
+            throw new LoadException(String.valueOf(failure.getMessage()), failure);
         }
     }
 
-    private static void awaitReadiness(ServerKind kind, Process process, Path log) throws InterruptedException {
+    private static void awaitReadiness(ServerKind kind, Process process, Path log, long begun)
+            throws InterruptedException {
         try {
             while (!Files.readString(log).contains(READY)) {
-                if (!process.isAlive()) {
-                    throw new LoadException(kind.name() + " ended with code " + process.exitValue(), null);
-                }
+                requireStarting(kind, process, begun, null);
                 Thread.sleep(1);
             }
         } catch (IOException failure) {
@@ -83,21 +83,26 @@ final class RunningServer {
             throws InterruptedException {
         byte[] get = Requests.get(key, ReadKind.LINEARIZABLE);
         while (true) {
-            if (!process.isAlive()) {
-                throw new LoadException(kind.name() + " ended with code " + process.exitValue(), null);
-            }
+            requireStarting(kind, process, begun, null);
             if (listens(kind)) {
                 try (Connections one = new Connections(kind.endpoint(), 1)) {
                     one.ask(RANGE, get, START_SECONDS);
                     return;
                 } catch (LoadException notYet) {
-                    if (System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(START_SECONDS)) {
-                        process.destroyForcibly();
-                        throw notYet;
-                    }
+                    requireStarting(kind, process, begun, notYet);
                 }
             }
             Thread.sleep(5);
+        }
+    }
+
+    private static void requireStarting(ServerKind kind, Process process, long begun, @Nullable LoadException cause) {
+        if (!process.isAlive()) {
+            throw new LoadException(kind.name() + " ended with code " + process.exitValue(), cause);
+        }
+        if (System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(START_SECONDS)) {
+            process.destroyForcibly();
+            throw new LoadException(kind.name() + " did not start within " + START_SECONDS + " s", cause);
         }
     }
 
@@ -148,7 +153,7 @@ final class RunningServer {
         }
         long begun = System.nanoTime();
         Process again = launch(kind, folder, "info", log);
-        awaitReadiness(kind, again, log);
+        awaitReadiness(kind, again, log, begun);
         return new RunningServer(kind, folder, again, (System.nanoTime() - begun) / 1e9);
     }
 

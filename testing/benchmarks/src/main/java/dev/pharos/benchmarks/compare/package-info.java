@@ -7,7 +7,7 @@
  * <pre>
  *   CompareMain -- runs: A B B A --> Visit -- each load --> Row: value --> Results -- medians --> Report
  *                                      |
- *                                 RunningServer (own process, own fresh folder, one at a time)
+ *                                 RunningServer (own process, own fresh folder)
  * </pre>
  *
  * <p>Threads: the main thread, one load after the other. A comparison with an earlier build runs both servers at once,

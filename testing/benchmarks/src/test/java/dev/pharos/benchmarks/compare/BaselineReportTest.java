@@ -30,11 +30,15 @@ final class BaselineReportTest {
         Results baseline = puts(20);
         baseline.failed("get", "no connection");
 
-        assertThat(new BaselineReport(baseline, puts(20)).problems()).contains("baseline failed", "no connection");
+        assertThat(new BaselineReport(baseline, puts(40)).problems())
+                .contains("baseline failed", "no connection")
+                .doesNotContain("Regression");
     }
 
     @Test
-    void rounds_that_cannot_be_paired_do_not_pass() {
-        assertThat(new BaselineReport(puts(20, 20), puts(20)).problems()).contains("Nothing was compared");
+    void missing_measurements_do_not_pass() {
+        assertThat(new BaselineReport(puts(20, 20), puts(20)).problems()).contains("Not compared");
+        assertThat(new BaselineReport(puts(20), puts(0)).problems()).contains("Not compared");
+        assertThat(new BaselineReport(puts(), puts()).problems()).contains("Nothing was compared");
     }
 }
