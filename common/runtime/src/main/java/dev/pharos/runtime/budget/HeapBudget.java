@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * of a member. What the measured parts leave is the <em>pool</em>, from which the <em>shared</em> parts draw: the
  * memory that clients make the process hold. The limits of the shared parts add up to more than the pool, so that any
  * single part can be large. Their total use is limited by the pool: a charge that does not fit into the pool is
- * rejected unless its tenant holds very little, and when the pool shrinks, {@link #rebalance} evicts the calls and connections of the tenants that hold the
- * most.
+ * rejected unless its tenant holds very little, and when the pool shrinks, {@link #rebalance} evicts the calls and
+ * connections of the tenants that hold the most.
  */
 public final class HeapBudget {
     /** How often a process calls {@link #rebalance}. The heap above the capacity absorbs the growth in between. */

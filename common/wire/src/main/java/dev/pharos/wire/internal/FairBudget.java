@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * anonymous tenants also count as one tenant, which gets at most a sixteenth.
  *
  * <p><b>Parent.</b> A budget that a {@code HeapBudget} has created also charges everything to the pool of its process,
- * in which tenants have shares by the same rule. A charge must fit into both, except in an overdraft. The pool can shrink, and also contains
- * memory that bypassed admission, so the reserve may be in use. A tenant can therefore always get a quarter of what the
- * other tenants actually leave free, apart from the last 1/32.
+ * in which tenants have shares by the same rule. A charge must fit into both, except in an overdraft. The pool can
+ * shrink, and also contains memory that bypassed admission, so the reserve may be in use. A tenant can therefore always
+ * get a quarter of what the other tenants actually leave free, apart from the last 1/32.
  *
  * <p><b>Eviction.</b> Some charges cannot be rejected, because the memory is already in use when its size becomes
  * known, and the pool shrinks when the store grows. An account may therefore name an action that frees its memory.
@@ -389,6 +389,7 @@ public final class FairBudget {
         public long tenantBytes() {
             synchronized (lock) {
                 Share group = groupOf(tenant);
+                // Removes the share again if it is empty.
                 group.add(0, 0);
                 return group.heldBytes;
             }

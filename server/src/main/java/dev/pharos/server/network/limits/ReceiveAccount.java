@@ -66,8 +66,9 @@ public final class ReceiveAccount {
 
     /** Large tenants reach their limit first, so that their flood leaves room for the requests of small ones. */
     private long hardLimit(long capacity) {
-        boolean isSmall = memory.tenantBytes() <= capacity / 16;
-        return capacity + capacity / 2 + (isSmall ? capacity / 8 : 0);
+        long reserve = capacity / 8;
+        boolean mayUseReserve = memory.tenantBytes() <= reserve / 2;
+        return capacity + capacity / 2 + (mayUseReserve ? reserve : 0);
     }
 
     /** Asks the event loop to drop the buffered data. Thread-safe. */

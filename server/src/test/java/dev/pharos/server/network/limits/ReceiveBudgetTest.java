@@ -28,7 +28,11 @@ class ReceiveBudgetTest {
         }
 
         Connection(String user) {
-            account = budget.open(new Tenant(Tenant.Kind.USER, user), loop::add, this::drop);
+            this(new Tenant(Tenant.Kind.USER, user));
+        }
+
+        Connection(Tenant tenant) {
+            account = budget.open(tenant, loop::add, this::drop);
         }
 
         Connection buffers(int bytes) {
@@ -109,7 +113,7 @@ class ReceiveBudgetTest {
     @Test
     void a_small_tenant_is_not_refused_in_place_of_a_flood_on_a_slow_event_loop() {
         for (int i = 0; i < 100; i++) {
-            new Connection("greedy").buffers(5 * KIB);
+            new Connection(new Tenant(Tenant.Kind.UNIDENTIFIED, "address" + i)).buffers(5 * KIB);
         }
         Connection modest = new Connection("modest").buffers(5 * KIB);
         runLoop();
