@@ -21,6 +21,9 @@ public final class ClusterMain {
     private static final List<String> NAMES =
             List.of("etcd", "pharos", "seconds", "entries", "megabytes", "failovers", "work", "only", "servers", "out");
 
+    private static final List<String> LOADS =
+            List.of("put", "put-one", "get", "failover", "catch-up", "catch-up-half", "snapshot", "snapshot-half");
+
     /** Below the range of ephemeral ports. */
     private static final int FIRST_PORT = 13_800;
 
@@ -41,6 +44,7 @@ public final class ClusterMain {
         if (arguments.length % 2 == 1 || !options.has("pharos")) {
             throw new IllegalArgumentException("usage: --etcd PATH --pharos COMMAND [--option value]...: " + NAMES);
         }
+        options.requireAmong("only", LOADS);
         new ClusterMain(out, options).run();
     }
 

@@ -76,23 +76,27 @@ public final class CompareMain {
         if (options.has("baseline") ? options.has("etcd") || options.has("servers") : options.has("rounds")) {
             throw new IllegalArgumentException("--rounds requires --baseline, which excludes --etcd and --servers");
         }
-        Loads.requireKnown(options.text("only", "warm-up").split(","));
+        options.requireAmong("only", Loads.names());
         return options;
     }
 
-    /** Returns false if there is a regression against the baseline. */
+    /** Returns false if a load has failed, or if there is a regression against the baseline. */
     private boolean run() throws IOException, InterruptedException, ExecutionException {
         Path work = Files.createDirectories(Path.of(options.text("work", "target/compare")));
         ServerKind ours = new ServerKind("Pharos", command(options.text("pharos", "")), PHAROS_PORT);
         if (!options.has("baseline")) {
             runInTurn(new ServerKind("etcd", command(options.text("etcd", "etcd")), ETCD_PORT), ours, work);
             publish(new Report(others, pharos).markdown());
-            return true;
+            return !hasFailures();
         }
         runTogether(new ServerKind("baseline", command(options.text("baseline", "")), ETCD_PORT), ours, work);
-        BaselineReport report = new BaselineReport(others, pharos);
+        CpuRegressionReport report = new CpuRegressionReport(others, pharos);
         publish(report.markdown());
         return report.problems().isEmpty();
+    }
+
+    private boolean hasFailures() {
+        return !others.failures().isEmpty() || !pharos.failures().isEmpty();
     }
 
     /** Gives each server the whole machine, as throughput and latency require. */
@@ -112,11 +116,7 @@ public final class CompareMain {
             throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try {
-            for (int round = 1;
-                    round <= options.number("rounds", 5)
-                            && others.failures().isEmpty()
-                            && pharos.failures().isEmpty();
-                    round++) {
+            for (int round = 1; round <= options.number("rounds", 5) && !hasFailures(); round++) {
                 out.println("round " + round);
                 Phaser barrier = new Phaser(2);
                 Path folder = work.resolve("round-" + round);
@@ -155,9 +155,9 @@ public final class CompareMain {
     }
 
     private void visit(ServerKind kind, Results results, Path folder, Phaser barrier) throws InterruptedException {
-        List<List<Load>> stores = new ArrayList<>(List.of(Loads.SMALL, Loads.STRESS, Loads.MILLION, Loads.STARTS));
-        if (options.has("only")) {
-            stores.add(Loads.TEN_MILLION);
+        List<List<Load>> stores = new ArrayList<>(Loads.GROUPS);
+        if (!options.has("only")) {
+            stores.remove(Loads.TEN_MILLION);
         }
         for (int store = 0; store < stores.size(); store++) {
             List<Load> chosen = stores.get(store).stream()

@@ -1,7 +1,6 @@
 package dev.pharos.benchmarks.compare;
 
 import java.util.List;
-import java.util.stream.Stream;
 
 /** All loads, in groups that each have a folder of their own. The loads of a group run in this order. */
 final class Loads {
@@ -48,19 +47,12 @@ final class Loads {
     /** Runs only when it is selected by name, because it takes minutes. */
     static final List<Load> TEN_MILLION = List.of(new Load("ten-million", BigLoads::tenMillionKeys));
 
+    /** Each group runs on a store of its own. */
+    static final List<List<Load>> GROUPS = List.of(SMALL, STRESS, MILLION, STARTS, TEN_MILLION);
+
     private Loads() {}
 
-    /** Rejects a misspelled name, whose load would otherwise be left out of the comparison unnoticed. */
-    static void requireKnown(String... names) {
-        List<String> known = Stream.of(SMALL, STARTS, STRESS, MILLION, TEN_MILLION)
-                .flatMap(List::stream)
-                .map(Load::name)
-                .distinct()
-                .toList();
-        for (String name : names) {
-            if (!known.contains(name)) {
-                throw new IllegalArgumentException("no load is called " + name + "; there are " + known);
-            }
-        }
+    static List<String> names() {
+        return GROUPS.stream().flatMap(List::stream).map(Load::name).distinct().toList();
     }
 }

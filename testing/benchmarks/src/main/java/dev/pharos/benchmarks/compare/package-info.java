@@ -11,7 +11,7 @@
  * </pre>
  *
  * <p>Threads: the main thread, one load after the other. A comparison with an earlier build runs both servers at once,
- * with one thread for each, and ends in a {@link BaselineReport}.
+ * with one thread for each, and ends in a {@link CpuRegressionReport}.
  */
 @NullMarked
 package dev.pharos.benchmarks.compare;

@@ -96,7 +96,19 @@ public final class FleetMain {
         DurableDirectories.remove(folder);
     }
 
+    private Map<String, Step> steps() {
+        Map<String, Step> steps = new LinkedHashMap<>();
+        steps.put("idle", unused -> idle());
+        steps.put("changes", this::changes);
+        steps.put("fan-out", this::fanOut);
+        steps.put("deploy", unused -> deploy());
+        steps.put("kill", this::killLeader);
+        steps.put("restart", this::restartAll);
+        return steps;
+    }
+
     private void run() throws Exception {
+        options.requireAmong("only", steps().keySet());
         int programs = (int) options.number("programs", 10_000);
         int each = (int) Math.max(1, options.number("instances", 10L * programs) / programs);
         register(DEPLOYED);
@@ -107,14 +119,7 @@ public final class FleetMain {
             await(fleet.joined());
             print(programs + " programs with " + programs * each + " instances have joined, s", secondsSince(start));
             printTroubles(fleet);
-            Map<String, Step> steps = new LinkedHashMap<>();
-            steps.put("idle", unused -> idle());
-            steps.put("changes", this::changes);
-            steps.put("fan-out", this::fanOut);
-            steps.put("deploy", unused -> deploy());
-            steps.put("kill", this::killLeader);
-            steps.put("restart", this::restartAll);
-            for (Map.Entry<String, Step> step : steps.entrySet()) {
+            for (Map.Entry<String, Step> step : steps().entrySet()) {
                 if (options.chooses("only", step.getKey())) {
                     step.getValue().run(fleet);
                     printTroubles(fleet);

@@ -1,5 +1,6 @@
 package dev.pharos.benchmarks.load;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,13 @@ public final class Options {
             return has(name) ? Long.parseLong(text(name, "")) : otherwise;
         } catch (NumberFormatException malformed) {
             throw new IllegalArgumentException("--" + name + " needs a whole number, not " + text(name, ""), malformed);
+        }
+    }
+
+    /** Rejects a misspelled element of a comma-separated list, which would otherwise be ignored unnoticed. */
+    public void requireAmong(String name, Collection<String> known) {
+        if (has(name) && !known.containsAll(List.of(text(name, "").split(",", -1)))) {
+            throw new IllegalArgumentException("--" + name + " chooses among " + known + ", not " + text(name, ""));
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
  * Compares the processor time per request of two builds that ran at the same time. Throughput and latency are left out,
  * because the builds competed for the machine.
  */
-final class BaselineReport {
+final class CpuRegressionReport {
     /** Smaller differences occur between two servers of the same build. */
     private static final double TOLERATED_RATIO = 1.15;
 
@@ -16,7 +16,7 @@ final class BaselineReport {
     private final Results ratios;
     private final List<Row> rows;
 
-    BaselineReport(Results baseline, Results pharos) {
+    CpuRegressionReport(Results baseline, Results pharos) {
         this.baseline = baseline;
         this.pharos = pharos;
         this.ratios = pharos.dividedBy(baseline);
