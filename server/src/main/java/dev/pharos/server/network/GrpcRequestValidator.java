@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.pharos.runtime.budget.FieldCount;
+import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.GrpcRejection;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
@@ -75,7 +76,10 @@ final class GrpcRequestValidator {
         ServerCallHandler<Q, A> handler = method.getServerCallHandler();
         return ServerMethodDefinition.create(descriptor, (call, headers) -> {
             OriginalCall<Q, A> originalCall = new OriginalCall<>(call, original);
-            return new CheckingListener<>(originalCall, handler.startCall(originalCall, headers));
+            // Throttling a proxy would stall all its clients. A client that poses as one gains nothing that long valid
+            // requests would not give it.
+            Http2Call throttled = headers.containsKey(CallHeaders.PROXIED) ? null : Http2Call.current();
+            return new CheckingListener<>(originalCall, handler.startCall(originalCall, headers), throttled);
         });
     }
 
@@ -221,11 +225,12 @@ final class GrpcRequestValidator {
     private static final class CheckingListener<Q> extends ForwardingServerCallListener<Object> {
         private final OriginalCall<Q, ?> call;
         private final ServerCall.Listener<Q> service;
-        private final @Nullable Http2Call http2 = Http2Call.current();
+        private final @Nullable Http2Call throttled;
 
-        CheckingListener(OriginalCall<Q, ?> call, ServerCall.Listener<Q> service) {
+        CheckingListener(OriginalCall<Q, ?> call, ServerCall.Listener<Q> service, @Nullable Http2Call throttled) {
             this.call = call;
             this.service = service;
+            this.throttled = throttled;
         }
 
         @Override
@@ -241,8 +246,8 @@ final class GrpcRequestValidator {
         public void onMessage(Object message) {
             if (message instanceof Rejected rejection) {
                 call.reject(rejection);
-                if (http2 != null) {
-                    http2.onInvalidRequest(rejection.requestBytes());
+                if (throttled != null) {
+                    throttled.onInvalidRequest(rejection.requestBytes());
                 }
             } else if (!call.rejected) {
                 service.onMessage((Q) message);

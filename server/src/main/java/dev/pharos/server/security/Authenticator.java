@@ -16,6 +16,7 @@ import dev.pharos.server.network.tls.CertificateNames;
 import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.Tenant;
@@ -46,7 +47,6 @@ public final class Authenticator implements AutoCloseable {
 
     private static final Metadata.Key<String> TOKEN = header("token");
     private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
-    private static final Metadata.Key<String> PROXIED = header("grpcgateway-accept");
     private static final String BEARER = "Bearer ";
 
     private static final int LOGIN_OVERHEAD_BYTES = 2048;
@@ -91,7 +91,7 @@ public final class Authenticator implements AutoCloseable {
         // A proxy sends this header so that its callers don't get the permissions of its certificate.
         return credentials(
                 tokenOf(headers),
-                headers.containsKey(PROXIED) ? null : connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
+                headers.containsKey(CallHeaders.PROXIED) ? null : connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
                 () -> forwarded != null ? forwarded : addressText(remote));
     }
 

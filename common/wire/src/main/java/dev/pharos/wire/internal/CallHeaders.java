@@ -17,6 +17,13 @@ public final class CallHeaders {
     public static final Metadata.Key<String> CONFIRMATIONS =
             Metadata.Key.of("pharos-confirmations", Metadata.ASCII_STRING_MARSHALLER);
 
+    /**
+     * Marks a call that a proxy makes for one of its clients, whatever the value is. Servers, including etcd, ignore
+     * the common name of the connection's certificate for such a call.
+     */
+    public static final Metadata.Key<String> PROXIED =
+            Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
+
     public static final Duration CONFIRMATION_INTERVAL = Duration.ofSeconds(5);
 
     /** A confirmation that arrives later than this after the previous one is overdue. */
