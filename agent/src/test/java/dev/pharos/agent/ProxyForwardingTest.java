@@ -23,7 +23,9 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
@@ -42,6 +44,7 @@ import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -111,6 +114,58 @@ final class ProxyForwardingTest {
                 }
             }
         };
+    }
+
+    @Test
+    void every_way_to_abandon_a_call_counts_against_the_limit_on_resets() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(folder);
+                TestProxy proxy = TestProxy.start(cluster.endpoint());
+                RawClient local = RawClient.connect(proxy.endpoint())) {
+            LockRequest.Builder lock = LockRequest.newBuilder().setName(bytes("lock"));
+            LockGrpc.newBlockingStub(local.channel())
+                    .lock(lock.setLease(local.grant()).build());
+            assertThatThrownBy(() -> local.put("", "no key")).hasMessageStartingWith("INVALID_ARGUMENT");
+            assertThat(proxy.metric("cluster_resets_total")).isZero();
+
+            local.watch(prefix("a")).cancel();
+            proxy.awaitMetric("cluster_resets_total", 1);
+
+            var unknown = new RawClient.RawStream<>(
+                    local.channel(),
+                    WatchGrpc.getWatchMethod().toBuilder()
+                            .setFullMethodName("unknown/Method")
+                            .build());
+            assertThatThrownBy(unknown::next).hasMessageStartingWith("UNIMPLEMENTED");
+            proxy.awaitMetric("cluster_resets_total", 2);
+
+            LockRequest contender = lock.setLease(local.grant()).build();
+            assertThatThrownBy(() -> LockGrpc.newBlockingStub(local.channel())
+                            .withDeadlineAfter(2, TimeUnit.SECONDS)
+                            .lock(contender))
+                    .isInstanceOf(StatusRuntimeException.class);
+            proxy.awaitMetric("cluster_resets_total", 3);
+        }
+    }
+
+    /** A member that throttled the agent's connection would need more than two minutes for these requests. */
+    @Test
+    @Timeout(60)
+    void long_invalid_requests_of_one_client_do_not_stall_the_others() throws Exception {
+        RequestOp put = RequestOp.newBuilder()
+                .setRequestPut(PutRequest.newBuilder().setKey(bytes("k".repeat(7_000))))
+                .build();
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addAllSuccess(Collections.nCopies(200, put))
+                .build();
+        try (LocalCluster cluster = LocalCluster.start(folder);
+                TestProxy proxy = TestProxy.start(cluster.endpoint());
+                RawClient mistaken = RawClient.connect(proxy.endpoint());
+                RawClient other = RawClient.connect(proxy.endpoint())) {
+            for (int i = 0; i < 100; i++) {
+                assertThatThrownBy(() -> mistaken.kv().txn(txn)).hasMessageContaining("too many operations");
+                other.put("a", "1");
+            }
+        }
     }
 
     @Test

@@ -113,7 +113,9 @@ public final class EtcdProxy implements AutoCloseable {
                 .add("cluster_watches", "Watches on the cluster that serve the watches of local clients.", () ->
                         (double) watches.feedCount())
                 .add("cluster_keep_alive_streams", "Streams to the cluster that renew leases.", () ->
-                        (double) renewals.streamCount());
+                        (double) renewals.streamCount())
+                .add("cluster_resets_total", "Calls and streams to the cluster that the agent has cancelled.", () ->
+                        (double) upstream.resets().resetCount());
         upstream.loop().execute(views::start);
     }
 
@@ -180,10 +182,15 @@ public final class EtcdProxy implements AutoCloseable {
             return new ServerCall.Listener<>() {};
         }
         LocalCall local = route(method, call, headers);
-        local.start();
+        upstream.whenAllowed(local, local::start);
         openCalls.put(local, method);
-        Context.current().addListener(ended -> openCalls.remove(local), upstream.loop());
+        Context.current().addListener(ended -> forget(local), upstream.loop());
         return local;
+    }
+
+    private void forget(LocalCall call) {
+        openCalls.remove(call);
+        upstream.resets().withdraw(call.client(), call);
     }
 
     private LocalCall route(EtcdMethod method, ServerCall<byte[], byte[]> call, Metadata headers) {

@@ -45,6 +45,7 @@ final class PassThroughCall extends LocalCall {
     private @Nullable ForwardedCall<byte[], byte[]> forwarded;
     private byte @Nullable [] onlyRequest;
     private @Nullable Account unread;
+    private boolean isHalfClosedBeforeStart;
     private boolean mayHaveEffect;
     private boolean wantsRequest;
     private boolean wantsResponse;
@@ -66,6 +67,9 @@ final class PassThroughCall extends LocalCall {
     void start() {
         if (!method.isUnary()) {
             connect(method.leaderRequirement(), RetryPolicy.ONCE);
+            if (isHalfClosedBeforeStart) {
+                onHalfClose();
+            }
         }
         readRequest();
     }
@@ -77,7 +81,7 @@ final class PassThroughCall extends LocalCall {
                 retryPolicy,
                 Upstream.MAX_WAIT,
                 Optional.ofNullable(context.getDeadline()));
-        forwarded = upstream.channel().forward(method.descriptor(), options, new ResponseListener());
+        forwarded = upstream.forward(method.descriptor(), options, new ResponseListener());
         forwarded.onPartialResponse(this::admit);
         forwarded.request(1);
         return forwarded;
@@ -105,6 +109,8 @@ final class PassThroughCall extends LocalCall {
         byte[] request = onlyRequest;
         if (forwarded != null) {
             forwarded.halfClose();
+        } else if (!method.isUnary()) {
+            isHalfClosedBeforeStart = true;
         } else if (request == null) {
             end(Status.INTERNAL.withDescription("a unary call has no request"));
         } else if (method.is(Rpc.RANGE)) {

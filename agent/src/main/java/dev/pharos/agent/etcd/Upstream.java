@@ -27,6 +27,7 @@ final class Upstream {
     private final FairBudget responseMemory;
     private final ClusterChannel channel;
     private final EventLoop loop;
+    private final ResetThrottle resets;
     private long newestRevision;
     private boolean isUnavailable;
 
@@ -34,6 +35,7 @@ final class Upstream {
         this.responseMemory = responseMemory;
         this.channel = channel;
         this.loop = (EventLoop) channel.eventLoop();
+        this.resets = new ResetThrottle(loop, System::nanoTime);
     }
 
     ClusterChannel channel() {
@@ -49,10 +51,30 @@ final class Upstream {
         detach(loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS));
     }
 
+    ResetThrottle resets() {
+        return resets;
+    }
+
+    /** Runs a step of a call that may open a stream to the cluster, as soon as the {@link ResetThrottle} allows it. */
+    void whenAllowed(LocalCall call, Runnable step) {
+        resets.submit(call.client(), call, () -> {
+            if (!call.isEnded()) {
+                step.run();
+            }
+        });
+    }
+
+    <Q, A> ForwardedCall<Q, A> forward(
+            MethodDescriptor<Q, A> method, ForwardedCall.Options options, ClientCall.Listener<A> listener) {
+        ForwardedCall<Q, A> call = channel.forward(method, options, listener);
+        call.onReset(resets::onReset);
+        return call;
+    }
+
     /** Opens a stream with the permissions of a caller. It fails when its member is lost or has no leader. */
     <Q, A> ForwardedCall<Q, A> openStream(
             MethodDescriptor<Q, A> method, CallerCredentials caller, ClientCall.Listener<A> listener) {
-        return channel.forward(
+        return forward(
                 method,
                 new ForwardedCall.Options(
                         caller.toHeaders(), LeaderRequirement.REQUIRED, RetryPolicy.STREAM, MAX_WAIT, Optional.empty()),

@@ -15,6 +15,9 @@ enum FloodAttack implements Attack {
     /** Calls that are cancelled immediately (CVE-2023-44487). */
     RAPID_RESETS(target -> target.insistingClients(2, socket -> beginAndCancel(target, socket))),
 
+    /** Streams that are cancelled after a proxy has had the time to forward them. */
+    LATE_RESETS(target -> target.insistingClients(4, socket -> cancelLater(target, socket))),
+
     /** Settings, each of which needs an acknowledgement (CVE-2019-9515). */
     SETTINGS(target -> flood(target, WireBytes.SETTINGS, 0, new byte[0])),
 
@@ -54,6 +57,19 @@ enum FloodAttack implements Attack {
                 calls.call(stream, "/etcdserverpb.KV/Range").frame(WireBytes.RST_STREAM, 0, stream, CANCEL);
             }
             say(socket, calls);
+        }
+    }
+
+    private static void cancelLater(AttackTarget target, Socket socket) throws IOException {
+        say(socket, new WireBytes().http2());
+        for (int first = 1; !target.isOver(); first += 1_000) {
+            WireBytes calls = new WireBytes();
+            WireBytes resets = new WireBytes();
+            for (int stream = first; stream < first + 1_000; stream += 2) {
+                calls.call(stream, "/v3electionpb.Election/Observe");
+                resets.frame(WireBytes.RST_STREAM, 0, stream, CANCEL);
+            }
+            say(socket, calls.say(resets.bytes()));
         }
     }
 

@@ -43,10 +43,6 @@ import org.jspecify.annotations.Nullable;
  * within a method of this class.
  */
 public final class ForwardedCall<Q, A> {
-    /** Servers ignore the common name of the certificate for calls with this header. It is meant for their gateway. */
-    private static final Metadata.Key<String> GATEWAY =
-            Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
-
     /**
      * How a call is forwarded.
      *
@@ -78,6 +74,7 @@ public final class ForwardedCall<Q, A> {
     private @Nullable Future<?> search;
     private @Nullable Attempt attempt;
     private LongConsumer onPartialResponse = bytes -> {};
+    private Runnable onReset = () -> {};
     private int requestedResponses;
     private boolean isRepeatable = true;
     private boolean isHalfClosed;
@@ -133,6 +130,14 @@ public final class ForwardedCall<Q, A> {
         onPartialResponse = listener;
     }
 
+    /**
+     * Reports each attempt that ends before both sides have closed its stream, which makes gRPC reset the stream. This
+     * listener may be called from within {@link #cancel}.
+     */
+    public void onReset(Runnable listener) {
+        onReset = listener;
+    }
+
     /** Tells the server that no more requests follow. */
     public void halfClose() {
         isHalfClosed = true;
@@ -161,6 +166,9 @@ public final class ForwardedCall<Q, A> {
         tracker.timer.stop();
         if (attempt != null) {
             attempt.call.cancel("the call has ended", null);
+            if (!attempt.isComplete) {
+                onReset.run();
+            }
             attempt = null;
         }
     }
@@ -248,6 +256,7 @@ public final class ForwardedCall<Q, A> {
         private final Object connectionId;
         private final SendTracer tracer = new SendTracer();
         private final ClientCall<Q, A> call;
+        private boolean isComplete;
 
         Attempt(GrpcConnection connection) {
             this.connection = connection;
@@ -266,7 +275,7 @@ public final class ForwardedCall<Q, A> {
         void start() {
             Metadata headers = new Metadata();
             headers.merge(options.headers());
-            headers.put(GATEWAY, "*/*");
+            headers.put(CallHeaders.PROXIED, "*/*");
             if (needsLeader()) {
                 headers.discardAll(CallHeaders.HAS_LEADER);
                 headers.put(CallHeaders.HAS_LEADER, "true");
@@ -316,6 +325,7 @@ public final class ForwardedCall<Q, A> {
             if (attempt != this) {
                 return;
             }
+            isComplete = isHalfClosed && status.getCode() != Status.Code.DEADLINE_EXCEEDED;
             if (!status.isOk()) {
                 onAttemptFailed(this, FailureKind.resetToUnavailable(status), trailers);
                 return;
