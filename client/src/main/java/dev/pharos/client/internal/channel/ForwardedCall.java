@@ -333,6 +333,10 @@ public final class ForwardedCall<Q, A> {
             if (needsLeader()) {
                 connection.markServed();
             }
+            if (isComplete) {
+                // gRPC would send a reset even for a closed stream.
+                attempt = null;
+            }
             end(status, trailers);
         }
 
