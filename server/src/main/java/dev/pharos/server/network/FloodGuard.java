@@ -24,6 +24,7 @@ final class FloodGuard extends Http2FrameListenerDecorator {
     /**
      * A client with one connection may cancel thousands of calls per second permanently, or all its open calls at once.
      * The limit of 100,000 per window allows that, and bounds the cost of connections that do nothing else.
+     * The agent's {@code ResetThrottle} relies on this value.
      */
     static final int MAX_RESETS = 100_000;
 

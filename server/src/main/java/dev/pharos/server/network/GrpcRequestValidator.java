@@ -76,8 +76,8 @@ final class GrpcRequestValidator {
         ServerCallHandler<Q, A> handler = method.getServerCallHandler();
         return ServerMethodDefinition.create(descriptor, (call, headers) -> {
             OriginalCall<Q, A> originalCall = new OriginalCall<>(call, original);
-            // Throttling a proxy would stall all its clients. A client that poses as one gains nothing that long valid
-            // requests would not give it.
+            // Throttling a proxy would stall all its clients. Any client can pose as one, just as it can avoid the
+            // throttle by sending long valid requests; its connection still gets only its turns of the event loop.
             Http2Call throttled = headers.containsKey(CallHeaders.PROXIED) ? null : Http2Call.current();
             return new CheckingListener<>(originalCall, handler.startCall(originalCall, headers), throttled);
         });

@@ -15,7 +15,7 @@ enum FloodAttack implements Attack {
     /** Calls that are cancelled immediately (CVE-2023-44487). */
     RAPID_RESETS(target -> target.insistingClients(2, socket -> beginAndCancel(target, socket))),
 
-    /** Streams that are cancelled after a proxy has had the time to forward them. */
+    /** Streams that are opened and then cancelled in batches, so that a proxy forwards them in between. */
     LATE_RESETS(target -> target.insistingClients(4, socket -> cancelLater(target, socket))),
 
     /** Settings, each of which needs an acknowledgement (CVE-2019-9515). */
