@@ -33,6 +33,7 @@ import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockRequest;
 import dev.pharos.wire.proto.v3lockpb.LockResponse;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -58,6 +59,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that the agent passes on, and the commands that replace etcd's proxies. */
 @Timeout(240)
@@ -165,6 +168,40 @@ final class ProxyForwardingTest {
                 assertThatThrownBy(() -> mistaken.kv().txn(txn)).hasMessageContaining("too many operations");
                 other.put("a", "1");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"watch", "get"})
+    void an_abandoned_request_is_charged_while_it_waits_for_the_cluster(String kind) throws Exception {
+        String key = "k".repeat(1_400_000);
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try (LocalCluster cluster = LocalCluster.start(folder);
+                FaultInjectingProxy network = FaultInjectingProxy.forServer(cluster.endpoint());
+                TestProxy proxy = TestProxy.start(network.endpoint(), "--follow", "k");
+                RawClient local = RawClient.connect(proxy.endpoint())) {
+            Runnable request = kind.equals("get")
+                    ? () -> local.get(key)
+                    : () -> local.watch(WatchCreateRequest.newBuilder().setKey(bytes(key)))
+                            .cancel();
+            proxy.awaitMetric("live_views", 1);
+            // Requests that were answered leave no charge behind.
+            for (int i = 0; i < 30; i++) {
+                request.run();
+            }
+            network.dropResponses();
+
+            Stream<Throwable> failures = Stream.generate(() -> catchThrowable(() -> Context.current()
+                    .withDeadlineAfter(100, TimeUnit.MILLISECONDS, timer)
+                    .run(request)));
+            assertThat(failures.limit(60)
+                            .map(String::valueOf)
+                            .filter(failure ->
+                                    failure.contains("too many requests") || failure.contains("ENHANCE_YOUR_CALM"))
+                            .findFirst())
+                    .isPresent();
+        } finally {
+            timer.shutdownNow();
         }
     }
 

@@ -13,12 +13,14 @@ import io.grpc.Status;
 import java.net.SocketAddress;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A call of a local client, with its messages as bytes. It ends once; whatever is sent later is dropped. */
 abstract class LocalCall extends ServerCall.Listener<byte[]> {
     private final ServerCall<byte[], byte[]> call;
     private final CallerCredentials caller;
     private final Account memory = ChargedCall.currentAccount();
+    private final ChargedCall<?, ?> charges = CallLimits.CHARGED_CALL.get();
     private final boolean requiresLeader;
     private boolean hasSentHeaders;
     private boolean isEnded;
@@ -47,6 +49,21 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
     /** Returns the account that is charged for the call's memory until the call ends. */
     protected final Account memory() {
         return memory;
+    }
+
+    /**
+     * Wraps the callback of a wait that a cancellation doesn't stop. The call and its request stay charged until the
+     * result is called, which must happen exactly once.
+     */
+    final <T> Consumer<T> retaining(Consumer<T> callback) {
+        charges.retain();
+        return result -> {
+            try {
+                callback.accept(result);
+            } finally {
+                charges.release();
+            }
+        };
     }
 
     SocketAddress client() {

@@ -81,7 +81,7 @@ final class LocalWatchStream extends LocalCall {
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> upstream.whenAllowed(this, () -> create(request.getCreateRequest()));
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-            case PROGRESS_REQUEST -> probes.ask(Probe.REVISION, this::startProgress);
+            case PROGRESS_REQUEST -> probes.ask(Probe.REVISION, retaining(this::startProgress));
             case REQUESTUNION_NOT_SET -> finishRequest();
         }
     }
@@ -150,7 +150,7 @@ final class LocalWatchStream extends LocalCall {
     /** Asks the cluster whether the caller may read the keys of a feed, and whether the start may be compacted. */
     private void check(WatchCreateRequest request, KeyRange feedKeys, long pastRevision, boolean mayBeCompacted) {
         Probe probe = Probe.of(caller(), feedKeys, Consistency.SERIALIZABLE).withPastRevision(pastRevision);
-        probes.ask(probe, result -> {
+        probes.ask(probe, retaining(result -> {
             if (isEnded()) {
                 return;
             }
@@ -170,7 +170,7 @@ final class LocalWatchStream extends LocalCall {
             } else {
                 end(result.status(), result.trailers());
             }
-        });
+        }));
     }
 
     private void open(WatchCreateRequest request, ResponseHeader header, Topic topic, boolean mayBeCompacted) {

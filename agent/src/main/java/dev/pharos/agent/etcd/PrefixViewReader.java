@@ -167,7 +167,7 @@ final class PrefixViewReader {
             read.forward();
             return;
         }
-        check(Probe.of(read.caller(), view.keys(), Consistency.LINEARIZABLE), permission, result -> {
+        checkFor(read, Probe.of(read.caller(), view.keys(), Consistency.LINEARIZABLE), permission, result -> {
             long revision = result.header().getRevision();
             if (result.status().getCode() == Status.Code.UNAVAILABLE) {
                 read.fail(result.status(), result.trailers());
@@ -175,7 +175,7 @@ final class PrefixViewReader {
                     || result.header().getClusterId() != view.header().getClusterId()) {
                 read.forward();
             } else {
-                view.awaitRevision(revision, () -> {
+                awaitRevision(read, view, revision, () -> {
                     if (view.hasReached(revision) && isCovered(read, view, revision)) {
                         answer(read, view.read(read.request()));
                     } else {
@@ -206,7 +206,7 @@ final class PrefixViewReader {
             answerStale(read, view, probe);
         };
         Future<?> timeout = upstream.loop().schedule(giveUp, UNAVAILABLE_AFTER.toNanos(), TimeUnit.NANOSECONDS);
-        check(probe, probe, result -> {
+        checkFor(read, probe, probe, result -> {
             if (!timeout.cancel(false)) {
                 return;
             }
@@ -235,7 +235,7 @@ final class PrefixViewReader {
 
     private void answerWhenCurrent(RangeRead read, PrefixView view, Probe probe) {
         long revision = upstream.newestRevision();
-        view.awaitRevision(revision, () -> {
+        awaitRevision(read, view, revision, () -> {
             if (view.hasReached(revision)) {
                 answerIfCovered(read, view, probe);
             } else if (view.isLive()) {
@@ -282,6 +282,15 @@ final class PrefixViewReader {
         } else {
             read.forward();
         }
+    }
+
+    private static void awaitRevision(RangeRead read, PrefixView view, long revision, Runnable callback) {
+        Consumer<Runnable> retaining = read.call().retaining(Runnable::run);
+        view.awaitRevision(revision, () -> retaining.accept(callback));
+    }
+
+    private void checkFor(RangeRead read, Probe probe, Probe permission, Consumer<ReadProbes.Result> callback) {
+        check(probe, permission, read.call().retaining(callback));
     }
 
     /** Sends a probe, and caches its result under the key {@code permission}. */

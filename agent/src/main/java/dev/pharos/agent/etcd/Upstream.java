@@ -11,6 +11,7 @@ import dev.pharos.wire.internal.RetryPolicy;
 import dev.pharos.wire.internal.Tenant;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Optional;
@@ -58,8 +59,14 @@ final class Upstream {
     /** Runs a step of a call that may open a stream to the cluster, as soon as the {@link ResetThrottle} allows it. */
     void whenAllowed(LocalCall call, Runnable step) {
         resets.submit(call.client(), call, () -> {
-            if (!call.isEnded()) {
-                step.run();
+            try {
+                if (!call.isEnded()) {
+                    step.run();
+                }
+            } catch (RuntimeException failure) {
+                // gRPC ends a call only for the exceptions of its own callbacks.
+                call.end(Status.fromThrowable(failure));
+                throw failure;
             }
         });
     }
