@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import dev.pharos.agent.RawClient.WatchStream;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.port.FreePort;
@@ -202,6 +203,25 @@ final class ProxyForwardingTest {
                     .isPresent();
         } finally {
             timer.shutdownNow();
+        }
+    }
+
+    @Test
+    void the_padding_of_a_renewal_is_not_kept() throws Exception {
+        UnknownFieldSet padding = UnknownFieldSet.newBuilder()
+                .mergeLengthDelimitedField(99, ByteString.copyFrom(new byte[3 << 20]))
+                .build();
+        try (LocalCluster cluster = LocalCluster.start(folder);
+                TestProxy proxy = TestProxy.start(cluster.endpoint(), "--max-send-bytes", "4000000");
+                RawClient local = RawClient.connect(proxy.endpoint())) {
+            var renewals = local.keepAliveStream();
+            renewals.send(LeaseKeepAliveRequest.newBuilder()
+                    .setID(local.grant())
+                    .setUnknownFields(padding)
+                    .build());
+
+            // The member would reject the padded request as too large.
+            assertThat(renewals.next().getTTL()).isPositive();
         }
     }
 

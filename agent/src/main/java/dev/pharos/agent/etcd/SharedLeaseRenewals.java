@@ -33,7 +33,8 @@ final class SharedLeaseRenewals {
 
     private static final Duration OVERDUE = Duration.ofMillis(250);
 
-    private record Renewal(LocalStream client, LeaseKeepAliveRequest request) {}
+    /** Waiting renewals are not charged, so they must not keep the request, which unknown fields can make large. */
+    private record Renewal(LocalStream client, long leaseId) {}
 
     private final Upstream upstream;
 
@@ -86,7 +87,7 @@ final class SharedLeaseRenewals {
                     .ifPresent(request -> {
                         openRenewals++;
                         wantsRequest = true;
-                        shared.add(new Renewal(this, request));
+                        shared.add(new Renewal(this, request.getID()));
                         onReady();
                     });
         }
@@ -174,7 +175,9 @@ final class SharedLeaseRenewals {
             while (call != null && call.isReady() && !unsent.isEmpty()) {
                 wasConnected = true;
                 unanswered.add(unsent.remove());
-                call.send(unanswered.getLast().request());
+                call.send(LeaseKeepAliveRequest.newBuilder()
+                        .setID(unanswered.getLast().leaseId())
+                        .build());
             }
             scheduleCheck();
         }
