@@ -15,6 +15,7 @@ import java.util.TreeMap;
 record CallerCredentials(Map<String, List<String>> credentials) {
     static final CallerCredentials ANONYMOUS = new CallerCredentials(Map.of());
 
+    private static final int STRING_BYTES = 64;
     private static final List<Metadata.Key<String>> HEADERS = List.of(header("token"), header("authorization"));
 
     static Metadata.Key<String> header(String name) {
@@ -30,6 +31,14 @@ record CallerCredentials(Map<String, List<String>> credentials) {
             }
         }
         return credentials.isEmpty() ? ANONYMOUS : new CallerCredentials(credentials);
+    }
+
+    /** Estimates the heap size of the values, whose number and length the caller chooses. */
+    int heapBytes() {
+        return credentials.values().stream()
+                .flatMap(List::stream)
+                .mapToInt(value -> STRING_BYTES + value.length())
+                .sum();
     }
 
     Metadata toHeaders() {

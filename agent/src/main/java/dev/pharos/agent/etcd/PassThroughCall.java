@@ -222,7 +222,7 @@ final class PassThroughCall extends LocalCall {
         }
     }
 
-    /** The range request of a call. Exactly one of {@link #answer}, {@link #fail} and {@link #forward} is called. */
+    /** The range request of a call. At most one of {@link #answer}, {@link #fail} and {@link #forward} is called. */
     record RangeRead(PassThroughCall call, RangeRequest request) {
         CallerCredentials caller() {
             return call.caller();

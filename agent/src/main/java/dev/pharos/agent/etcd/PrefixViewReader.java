@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.agent.etcd.PassThroughCall.RangeRead;
 import dev.pharos.agent.etcd.ReadProbes.Consistency;
 import dev.pharos.agent.etcd.ReadProbes.Probe;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -36,7 +37,12 @@ final class PrefixViewReader {
     private static final long STALE_PERMISSION_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final Duration UNAVAILABLE_AFTER = Duration.ofSeconds(1);
     private static final Duration BACKGROUND_INTERVAL = Duration.ofMillis(500);
-    private static final int MAX_PERMISSIONS = 10_000;
+    private static final int PERMISSION_BYTES = 384;
+
+    /** A response refers to the entries of the view. A response without values has entries of its own. */
+    private static final int SHARED_ENTRY_BYTES = 8;
+
+    private static final int COPIED_ENTRY_BYTES = 80;
 
     /**
      * The result of a permission check for a caller and a view.
@@ -50,7 +56,9 @@ final class PrefixViewReader {
     private final ReadProbes probes;
     private final List<PrefixView> views;
     private final Cache<Probe, Permission> permissions = Caffeine.newBuilder()
-            .maximumSize(MAX_PERMISSIONS)
+            .maximumWeight(AgentMemoryPlan.PERMISSION_CACHE_BYTES)
+            .weigher((Probe probe, Permission permission) ->
+                    PERMISSION_BYTES + probe.caller().heapBytes())
             .executor(Runnable::run)
             .build();
 
@@ -247,6 +255,9 @@ final class PrefixViewReader {
     }
 
     private void answerIfCovered(RangeRead read, PrefixView view, Probe probe) {
+        if (read.call().isEnded()) {
+            return;
+        }
         Permission known = permissions.getIfPresent(probe);
         // Read before another check, so that one check is enough even if the keys change all the time.
         Optional<RangeResponse> response = view.read(read.request());
@@ -254,8 +265,14 @@ final class PrefixViewReader {
         if (known != null && known.isGranted() && isCovered(read, view, known.revision())) {
             answer(read, response);
         } else {
-            checkThen(read, view, probe, checked -> answer(read, response.filter(values -> readAt <= checked)));
+            Optional<RangeResponse> held = response.filter(values -> tryHold(read, values));
+            checkThen(read, view, probe, checked -> answer(read, held.filter(values -> readAt <= checked)));
         }
+    }
+
+    private static boolean tryHold(RangeRead read, RangeResponse response) {
+        long entryBytes = read.request().getKeysOnly() ? COPIED_ENTRY_BYTES : SHARED_ENTRY_BYTES;
+        return read.call().memory().tryCharge(entryBytes * response.getKvsCount());
     }
 
     private void answerStale(RangeRead read, PrefixView view, Probe probe) {

@@ -50,6 +50,9 @@ public final class AgentMemoryPlan implements AutoCloseable {
     /** The recent events of all shared watches, for clients that are slightly behind. */
     public static final long WATCH_HISTORY_BYTES = Math.min(32 * MIB, HEAP / 16);
 
+    /** The permissions of callers for the followed prefixes, with their tokens; enough for thousands of callers. */
+    public static final long PERMISSION_CACHE_BYTES = Math.min(8 * MIB, HEAP / 64);
+
     /** The default limit for the copy of one link, and for that of one followed prefix. A reload briefly has two. */
     public static final long COPY_BYTES = Math.min(64 * MIB, HEAP / 16);
 
@@ -75,7 +78,8 @@ public final class AgentMemoryPlan implements AutoCloseable {
                 + EUREKA_CHANGE_BYTES
                 + RESPONSE_CACHE_BYTES
                 + FOLLOWED_KEY_BYTES
-                + WATCH_HISTORY_BYTES;
+                + WATCH_HISTORY_BYTES
+                + PERMISSION_CACHE_BYTES;
         HeapBudget.require(
                 RUNTIME_BYTES + REGISTRY_BYTES + caches + COPY_BYTES + LINK_FEED_BYTES < budget.capacityBytes(),
                 "the registry, the caches and one link must leave memory for clients");
