@@ -1,5 +1,6 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.testkit.await.Await;
 import java.util.List;
 
 /** The process of a member, either Pharos or a real etcd. */
@@ -21,6 +22,15 @@ public interface MemberProcess extends AutoCloseable {
 
     /** Returns at least the latest lines of the output. */
     List<String> tail();
+
+    /** Waits for a line that contains the text. A response can reach the test before what was logged about it. */
+    default void awaitOutput(String text) {
+        try {
+            Await.until(() -> tail().stream().anyMatch(line -> line.contains(text)));
+        } catch (AssertionError timeout) {
+            throw new AssertionError("no line contains \"" + text + "\": " + describe(), timeout);
+        }
+    }
 
     /** Returns the state of the process, for error messages. */
     String describe();

@@ -52,6 +52,7 @@ class OpenFilesTest {
             assertThat(open).as("clients that were let in").isBetween(FILES / 4, FILES);
             put(early, 300);
             assertThat(server.isAlive()).as(server::describe).isTrue();
+            server.awaitOutput("rejecting connections");
             assertThat(server.tail())
                     .as("few lines, however many are refused")
                     .filteredOn(line -> line.contains("rejecting connections"))

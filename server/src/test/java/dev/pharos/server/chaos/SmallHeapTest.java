@@ -171,7 +171,7 @@ class SmallHeapTest {
         try (TestServerProcess server = TestServerProcess.start(setting);
                 Connection client = connect(setting)) {
             keys = fillWithKeys(server, client);
-            assertThat(server.tail()).anyMatch(line -> line.contains("no memory for more keys"));
+            server.awaitOutput("no memory for more keys");
             assertThat(client.kv()
                             .range(everything().toBuilder().setCountOnly(true).build())
                             .getCount())

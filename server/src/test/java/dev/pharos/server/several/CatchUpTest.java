@@ -62,7 +62,7 @@ class CatchUpTest {
         try (Writer writer = new Writer(cluster)) {
             writer.awaitMore(10);
             away.restart();
-            Await.until("a snapshot is installed", () -> away.says(INSTALLED));
+            away.process().awaitOutput(INSTALLED);
             writer.awaitMore(50);
             writer.assertNothingIsLost(away);
         }
@@ -83,7 +83,7 @@ class CatchUpTest {
         // More than the other members send ahead to one that doesn't respond.
         long end = PutBurst.through(cluster.leader(), 3_000, 2_000);
         away.resume();
-        Await.until("a snapshot is installed", () -> away.says(INSTALLED));
+        away.process().awaitOutput(INSTALLED);
         List<Event> seen = watch.events((int) (end - begin + 1));
         assertThat(seen)
                 .extracting(event -> event.getKv().getModRevision())
@@ -116,10 +116,10 @@ class CatchUpTest {
         // Large enough that the transfer takes a while.
         long revision = PutBurst.through(sender, 150, 256 << 10);
         away.launch();
-        Await.until("a snapshot is under way", () -> away.says("receiving database snapshot"));
+        away.process().awaitOutput("receiving database snapshot");
         sender.process().kill9();
         away.awaitReady();
-        Await.until("a snapshot is installed", () -> away.says(INSTALLED));
+        away.process().awaitOutput(INSTALLED);
         assertThat(away.revisionHere()).isGreaterThanOrEqualTo(revision);
         assertThat(cluster.leader()).isNotEqualTo(sender);
     }
@@ -130,10 +130,10 @@ class CatchUpTest {
         away.process().kill9();
         long unused = PutBurst.through(cluster.leader(), 150, 256 << 10);
         away.launch();
-        Await.until("a snapshot is under way", () -> away.says("receiving database snapshot"));
+        away.process().awaitOutput("receiving database snapshot");
         away.process().kill9();
         away.restart();
         cluster.assertEqual();
-        assertThat(away.says(INSTALLED)).as(away.process()::describe).isTrue();
+        away.process().awaitOutput(INSTALLED);
     }
 }

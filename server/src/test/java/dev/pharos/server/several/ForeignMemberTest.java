@@ -41,8 +41,7 @@ class ForeignMemberTest {
     private void assertRejected(Program program) {
         ClusterProcessMember stranger = cluster.make(program);
         stranger.launch(stranger.name() + "=" + stranger.peerUrl() + ",other=" + ours.peerUrl(), "new");
-        Await.until(
-                "it is refused", () -> stranger.process().tail().stream().anyMatch(line -> line.contains(REJECTED)));
+        stranger.process().awaitOutput(REJECTED);
         assertThat(stranger.process().isAlive())
                 .as(stranger.process()::describe)
                 .isTrue();

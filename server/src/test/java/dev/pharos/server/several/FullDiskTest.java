@@ -42,7 +42,7 @@ class FullDiskTest {
                 small.launch();
             }
             small.awaitReady();
-            Await.until("a snapshot is installed", () -> small.says("applied snapshot"));
+            small.process().awaitOutput("applied snapshot");
             cluster.assertEqual();
         }
     }

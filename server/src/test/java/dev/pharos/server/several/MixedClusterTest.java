@@ -175,7 +175,7 @@ class MixedClusterTest {
         cluster.foundForPharos(List.of(etcd));
         long unused = PutBurst.through(etcd, MORE_THAN_ETCD_KEEPS, 100);
         ClusterProcessMember ours = cluster.join(etcd, ours());
-        assertThat(ours.process().tail()).anyMatch(line -> line.contains("applied snapshot"));
+        ours.process().awaitOutput("applied snapshot");
         assertSharedWork();
     }
 
@@ -189,16 +189,20 @@ class MixedClusterTest {
         long unused = PutBurst.through(first, 300, 100);
         ClusterProcessMember late = cluster.join(first, etcd());
         assertSharedWork();
-        assertThat(first.process().tail()).anyMatch(line -> line.contains("sent database snapshot"));
-        assertThat(late.process().tail()).anyMatch(line -> line.contains("snapshot"));
+        first.process().awaitOutput("sent database snapshot");
+        late.process().awaitOutput("snapshot");
 
         away.process().kill9();
         long more = PutBurst.through(first, 300, 100);
         away.restart();
         assertThat(more).isPositive();
         assertSharedWork();
-        assertThat(first.process().tail().stream().filter(line -> line.contains("sent database snapshot")))
-                .hasSizeGreaterThanOrEqualTo(2);
+        Await.until(
+                "a second snapshot is sent",
+                () -> first.process().tail().stream()
+                                .filter(line -> line.contains("sent database snapshot"))
+                                .count()
+                        >= 2);
     }
 
     @Test

@@ -111,9 +111,7 @@ class MixedDowngradeTest {
         String unusedVersion = Await.answer("it is ordered", () -> downgrade(etcd, DowngradeAction.ENABLE, "3.5"));
         long unused = PutBurst.through(etcd, MORE_THAN_ETCD_KEEPS, 100);
         ours.restart();
-        Await.until(
-                "a snapshot is installed",
-                () -> ours.process().tail().stream().anyMatch(line -> line.contains("applied snapshot")));
+        ours.process().awaitOutput("applied snapshot");
         awaitVersion("3.5.0", DOWN);
         cluster.assertEqual();
     }

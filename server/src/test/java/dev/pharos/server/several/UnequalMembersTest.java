@@ -44,7 +44,7 @@ class UnequalMembersTest {
                 rejected = putKeys(large, first);
             }
             assertThat(rejected).isEqualTo(FULL);
-            assertThat(small.says("no memory for more keys")).isTrue();
+            small.process().awaitOutput("no memory for more keys");
             assertThat(large.says("no memory for more keys")).isFalse();
             cluster.assertEqual();
         }

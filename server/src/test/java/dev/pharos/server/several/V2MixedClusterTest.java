@@ -66,13 +66,13 @@ class V2MixedClusterTest {
         etcd.restart();
 
         ClusterProcessMember ours = cluster.join(etcd, ours());
-        assertThat(ours.says("applied snapshot")).isTrue();
+        ours.process().awaitOutput("applied snapshot");
         assertSameState(firstIndex);
         writeAndExpireThroughAll();
         cluster.moveLeader(ours);
         long unused = PutBurst.through(ours, 300, 10);
         cluster.join(ours, etcdWithV2());
-        assertThat(ours.says("sent database snapshot")).isTrue();
+        ours.process().awaitOutput("sent database snapshot");
         assertSameState(firstIndex);
         cluster.remove(ours, etcd);
         writeAndExpireThroughAll();
