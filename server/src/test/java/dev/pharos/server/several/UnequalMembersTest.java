@@ -25,6 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 class UnequalMembersTest {
     private static final String FULL = "etcdserver: mvcc: database space exceeded";
 
+    /**
+     * About 27 MiB. The small member has room for 24 MiB, and the large one limits long keys from 31 MiB on.
+     */
+    private static final int TOO_MANY_KEYS = 35_000;
+
     @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
@@ -39,12 +44,12 @@ class UnequalMembersTest {
         try (ProcessCluster cluster = two(large -> large, small -> small.withJvm("-Xmx100m"))) {
             ClusterProcessMember large = cluster.members().get(0);
             ClusterProcessMember small = cluster.members().get(1);
-            String rejected = "";
-            for (int first = 0; rejected.isEmpty(); first += 100) {
-                rejected = putKeys(large, first);
+            for (int first = 0; first < TOO_MANY_KEYS; first += 100) {
+                assertThat(putKeys(large, first)).isIn("", FULL);
             }
-            assertThat(rejected).isEqualTo(FULL);
             small.process().awaitOutput("no memory for more keys");
+            // These keys exist, so only the alarm of the small member can cause the rejection.
+            Await.until("the large member rejects puts", () -> putKeys(large, 0).equals(FULL));
             assertThat(large.says("no memory for more keys")).isFalse();
             cluster.assertEqual();
         }
