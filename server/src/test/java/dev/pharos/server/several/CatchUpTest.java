@@ -71,6 +71,8 @@ class CatchUpTest {
     @Test
     void watches_and_leases_go_on_over_the_installation_of_a_snapshot() throws Exception {
         ClusterProcessMember away = cluster.follower();
+        // The output of the old process may report the snapshot of another test.
+        away.restart();
         long lease = LeasedKeys.put(away, "leased", 600);
         WatchRecorder watch = WatchRecorder.open(away.connection());
         long begin = watch.create(WatchCreateRequest.newBuilder()
@@ -80,8 +82,8 @@ class CatchUpTest {
                         .getRevision()
                 + 1;
         away.pause();
-        // More than the other members send ahead to one that doesn't respond.
-        long end = PutBurst.through(cluster.leader(), 3_000, 2_000);
+        // More than the 16 MiB that a leader with this heap sends ahead to a member that doesn't respond.
+        long end = PutBurst.through(cluster.leader(), 3_000, 8_000);
         away.resume();
         away.process().awaitOutput(INSTALLED);
         List<Event> seen = watch.events((int) (end - begin + 1));

@@ -190,7 +190,7 @@ class MixedClusterTest {
         ClusterProcessMember late = cluster.join(first, etcd());
         assertSharedWork();
         first.process().awaitOutput("sent database snapshot");
-        late.process().awaitOutput("snapshot");
+        late.process().awaitOutput("received and saved database snapshot");
 
         away.process().kill9();
         long more = PutBurst.through(first, 300, 100);
