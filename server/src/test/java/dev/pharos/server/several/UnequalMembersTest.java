@@ -26,9 +26,9 @@ class UnequalMembersTest {
     private static final String FULL = "etcdserver: mvcc: database space exceeded";
 
     /**
-     * About 27 MiB. The small member has room for 24 MiB, and the large one limits long keys from 31 MiB on.
+     * About 30 MiB. The small member has room for 24 MiB, and the large one limits long keys from 61 MiB on.
      */
-    private static final int TOO_MANY_KEYS = 35_000;
+    private static final int TOO_MANY_KEYS = 40_000;
 
     @TempDir(factory = MemoryFolder.class)
     private Path folder;
@@ -41,7 +41,7 @@ class UnequalMembersTest {
 
     @Test
     void the_member_with_the_smallest_heap_says_when_there_are_too_many_keys() {
-        try (ProcessCluster cluster = two(large -> large, small -> small.withJvm("-Xmx100m"))) {
+        try (ProcessCluster cluster = two(large -> large.withJvm("-Xmx512m"), small -> small.withJvm("-Xmx100m"))) {
             ClusterProcessMember large = cluster.members().get(0);
             ClusterProcessMember small = cluster.members().get(1);
             for (int first = 0; first < TOO_MANY_KEYS; first += 100) {
