@@ -18,6 +18,7 @@ final class CoreState {
     final ElectionTimer clock;
     final Outbox outbox = new Outbox();
     final StallDetector stalls;
+    boolean requiresSnapshotForNewMembers;
     private Membership membership;
     /** Stops counting at the election timeout. A member starts as if it had just heard from a leader. */
     private int ticksSinceLeaderHeard;

@@ -184,6 +184,11 @@ public final class RaftCore {
         }
     }
 
+    /** From now on, a member with an empty log is sent a snapshot, even if the log still has its first entry. */
+    public void requireSnapshotForNewMembers() {
+        state.requiresSnapshotForNewMembers = true;
+    }
+
     /** Confirms that the state machine has restored the snapshot that it was given. */
     public void restored(long index) {
         state.log.restored(index);

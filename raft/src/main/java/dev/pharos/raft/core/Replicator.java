@@ -75,7 +75,7 @@ final class Replicator {
     /** Sends the next append or snapshot. Returns whether anything could be sent. */
     private boolean sendNext(Progress progress, long member) {
         long previousTerm = log.termAt(progress.next() - 1);
-        if (previousTerm == RaftLog.UNKNOWN_TERM) {
+        if (previousTerm == RaftLog.UNKNOWN_TERM || (progress.next() == 1 && state.requiresSnapshotForNewMembers)) {
             return sendSnapshot(progress, member);
         }
         EntryId previous = new EntryId(previousTerm, progress.next() - 1);

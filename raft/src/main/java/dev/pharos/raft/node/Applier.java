@@ -27,6 +27,8 @@ final class Applier<R> extends MailboxActor<Runnable> {
         void membershipApplied(Membership membership);
 
         void restored(long index);
+
+        void requireSnapshotForNewMembers();
     }
 
     /** The raft loop learns of a batch when the turn ends. */
@@ -147,6 +149,9 @@ final class Applier<R> extends MailboxActor<Runnable> {
         List<Runnable> completions = new ArrayList<>();
         machine.applyMembership(
                 entry, membership, (requestId, result) -> completions.add(() -> proposals.complete(requestId, result)));
+        if (machine.requiresSnapshotForNewMembers()) {
+            sink.requireSnapshotForNewMembers();
+        }
         sink.membershipApplied(membership);
         report(entry.index());
         // Only now, because the caller may propose the next change as soon as it has the result.

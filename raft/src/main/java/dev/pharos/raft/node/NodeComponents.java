@@ -57,8 +57,12 @@ final class NodeComponents<R> {
                 recovered.hardState(),
                 start.applied().index());
         Membership membership = start.membership();
-        return new RaftCore(new RaftCore.Start(
+        RaftCore core = new RaftCore(new RaftCore.Start(
                 setup.self, setup.raftOptions, recovered.hardState(), raftLog, membership, setup.random));
+        if (setup.machine.requiresSnapshotForNewMembers()) {
+            core.requireSnapshotForNewMembers();
+        }
+        return core;
     }
 
     private static Applier.AppliedSink appliedSinkInto(Mailbox<LoopInput> mailbox) {
@@ -76,6 +80,11 @@ final class NodeComponents<R> {
             @Override
             public void restored(long index) {
                 mailbox.put(loop -> loop.core().restored(index));
+            }
+
+            @Override
+            public void requireSnapshotForNewMembers() {
+                mailbox.put(loop -> loop.core().requireSnapshotForNewMembers());
             }
         };
     }

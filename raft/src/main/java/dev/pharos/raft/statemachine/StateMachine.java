@@ -51,6 +51,14 @@ public interface StateMachine<R> {
      */
     SnapshotImage capture(EntryId at, Membership membership);
 
+    /**
+     * Returns whether a new member must start from a snapshot, because it may run another implementation that would
+     * reach a different state by applying the log. The node asks at startup and after each membership change.
+     */
+    default boolean requiresSnapshotForNewMembers() {
+        return false;
+    }
+
     /** Replaces the whole state with a snapshot. */
     void restore(Snapshot snapshot);
 

@@ -34,6 +34,9 @@ class ApplierTest {
 
         @Override
         public void restored(long index) {}
+
+        @Override
+        public void requireSnapshotForNewMembers() {}
     };
 
     @Test
