@@ -23,6 +23,7 @@ final class ArchitectureTest {
                     "apply",
                     "failpoint",
                     "backend",
+                    "index",
                     "model",
                     "alarm",
                     "mvcc",

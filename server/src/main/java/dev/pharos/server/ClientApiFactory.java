@@ -159,6 +159,7 @@ record ClientApiFactory(
             if (compaction.autoMaintenance()) {
                 maintenance.check(System.nanoTime());
             }
+            member.limits().save();
         });
     }
 

@@ -17,6 +17,7 @@ import dev.pharos.kvstore.datadir.ReceivedSnapshotFiles;
 import dev.pharos.kvstore.lease.LeaseReaper;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.offline.EtcdTakeover;
+import dev.pharos.kvstore.operations.ClusterLimits;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.PeerReachability;
 import dev.pharos.kvstore.proposal.LinearizableReads;
@@ -139,6 +140,7 @@ public final class KvServer implements AutoCloseable {
     private final WorkerPools pools;
     private final ReceivedSnapshotFiles receivedSnapshots;
     private final ActiveStore store;
+    private final ClusterLimits limits;
     private final StoreObservers observers;
     private final EventLoops eventLoops;
 
@@ -200,6 +202,7 @@ public final class KvServer implements AutoCloseable {
         Bootstrap initial = Bootstrap.of(raftStorage.storage(), options, sources);
         this.receivedSnapshots = new ReceivedSnapshotFiles(dataDir);
         this.store = resources.register(openStore(dataDir, initial.identity()));
+        this.limits = loadLimits(dataDir, initial.identity());
         Bootstrap bootstrap = initial.resumed(store.replicatedState().cluster().state(), options, sources);
         // Long reads keep the backend open, so they end before it closes.
         resources.register(pools.readerThreads()::shutdownNow);
@@ -238,6 +241,14 @@ public final class KvServer implements AutoCloseable {
 
     private PeerHashCollector createHashCollector(PeerClient peerClient) {
         return new PeerHashCollector(store::replicatedState, peerClient, componentOptions.requestTimeout(), log);
+    }
+
+    private ClusterLimits loadLimits(DataDir dataDir, LogIdentity identity) {
+        return new ClusterLimits(
+                identity.memberId(),
+                componentOptions.limits(),
+                () -> store.replicatedState().cluster().state(),
+                dataDir.peerLimits());
     }
 
     private Authenticator createAuthenticator() {
@@ -303,13 +314,15 @@ public final class KvServer implements AutoCloseable {
                         .map(ServerUrl::toString)
                         .toList(),
                 EtcdVersions.SERVER,
-                EtcdVersions.LOWEST_CLUSTER);
+                EtcdVersions.LOWEST_CLUSTER,
+                limits.own().encode());
         PeerConnectionOptions connectionOptions = new PeerConnectionOptions(
                 options.raft().peerReadTimeout(),
                 options.raft().peerWriteTimeout(),
                 componentOptions.peerTimeout(),
                 peerLimits);
-        PeerEventReporter listener = new PeerEventReporter(self.id(), metrics.network(), log, this::onMemberRemoved);
+        PeerEventReporter listener =
+                new PeerEventReporter(self.id(), metrics.network(), log, this::onMemberRemoved, limits);
         return PeerNetwork.start(
                 self,
                 connectionOptions,
@@ -378,7 +391,8 @@ public final class KvServer implements AutoCloseable {
                 createProposer(node, memberId),
                 new LinearizableReads(node, memberId, MetricsBindings.readCallbacks(metrics)),
                 store::replicatedState,
-                new OperationMetricsRecorder(metrics));
+                new OperationMetricsRecorder(metrics),
+                limits);
     }
 
     private KvStateMachine createStateMachine(LeadershipListener leadership, PeerMembershipSync membership) {

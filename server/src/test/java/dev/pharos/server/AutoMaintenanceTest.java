@@ -241,7 +241,7 @@ final class AutoMaintenanceTest {
         start(1, "--unsafe-no-fsync");
         QuotaEnforcer quota = new QuotaEnforcer(member, 0, 10 << 20, true);
         TenantQuotas quotas = new TenantQuotas(member::applied, System::nanoTime);
-        WriteGate gate = new WriteGate(member, quotas, quota, (principal, request) -> (response, failure) -> {});
+        WriteGate gate = new WriteGate(member, quotas, quota, (principal, request) -> (response, failure) -> {}, null);
         LeaseOperations leases = new LeaseOperations(member, null, gate, null);
         LeaseGrantRequest lease = LeaseGrantRequest.newBuilder().setTTL(600).build();
         Function<String, CompletableFuture<?>> grant = user -> leases.grant(

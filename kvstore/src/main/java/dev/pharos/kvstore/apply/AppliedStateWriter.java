@@ -36,6 +36,7 @@ public final class AppliedStateWriter implements AlarmPersistence, AuthPersisten
     static final byte[] AUTH_REVISION = "authRevision".getBytes(UTF_8);
     static final byte[] DOWNGRADE = "downgrade".getBytes(UTF_8);
     static final byte[] LEASE_OWNER = "leaseOwner/".getBytes(UTF_8);
+    private static final byte[] LIMIT_ENFORCED = "limitEnforced".getBytes(UTF_8);
     private static final byte[] REMOVED = "removed".getBytes(UTF_8);
     private static final byte[] EMPTY = {};
 
@@ -59,6 +60,16 @@ public final class AppliedStateWriter implements AlarmPersistence, AuthPersisten
             store.stage(ColumnFamily.META, MEMBERSHIP, out.toPayload().array());
             storedMembership = state.membership();
         }
+    }
+
+    /** Records that a limit has changed the effect of an entry, so that etcd would apply this log differently. */
+    void saveLimitEnforced() {
+        store.stage(ColumnFamily.META, LIMIT_ENFORCED, EMPTY);
+    }
+
+    /** Returns whether {@link #saveLimitEnforced} was called for a published entry. */
+    boolean hasEnforcedLimit() {
+        return backend.get(ColumnFamily.META, LIMIT_ENFORCED) != null;
     }
 
     /** Flushes everything that was published to disk. Thread-safe. */

@@ -1,19 +1,22 @@
 package dev.pharos.kvstore.apply;
 
+import com.google.protobuf.Message;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.alarm.AlarmStore;
+import dev.pharos.kvstore.cluster.ClusterStateStore;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.MvccStore;
+import dev.pharos.kvstore.mvcc.ReadMeter;
 import dev.pharos.kvstore.mvcc.WriteTxn;
 import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.ApplyLimits;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.CompactionResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
-import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import java.util.concurrent.CompletableFuture;
 
 /** Applies commands one after the other. A rejected command changes nothing. */
@@ -25,11 +28,18 @@ final class CommandExecutor {
     private final ClusterCommands clusterCommands;
     private final AuthCommands authCommands;
     private final ResponseHeaderFactory headerFactory;
+    private final ClusterStateStore cluster;
+    private final AppliedStateWriter persistence;
+
+    /** The total of all commands so far. */
+    private final ReadMeter reads = ReadMeter.unlimited();
 
     CommandExecutor(ReplicatedState parts) {
         this.store = parts.store();
         this.leases = parts.leases();
         this.alarms = parts.alarms();
+        this.cluster = parts.cluster();
+        this.persistence = parts.persistence();
         this.headerFactory = parts.headerFactory();
         this.leaseCommands = new LeaseCommands(parts.leases(), parts.persistence());
         this.authCommands = new AuthCommands(parts.auth(), parts.leases());
@@ -41,12 +51,33 @@ final class CommandExecutor {
         WriteTxn txn = store.begin();
         try {
             checkAlarms(request);
+            checkLimits(request, txn);
             authCommands.authorize(request);
             return dispatch(request, new CommandContext(txn, entry, headerFactory, awaited));
         } catch (RequestRejectedException rejected) {
             return AppliedResult.rejected(rejected);
         } finally {
             txn.end();
+        }
+    }
+
+    ReadMeter reads() {
+        return reads;
+    }
+
+    /** Returns whether the limits of an entry hold. A member that was added after the proposal might ignore them. */
+    boolean areInForce(ApplyLimits limits) {
+        return limits.getMembership() == cluster.state().membershipChecksum();
+    }
+
+    private void checkLimits(InternalRaftRequest request, WriteTxn txn) {
+        if (request.hasLimits() && areInForce(request.getLimits())) {
+            try {
+                ApplyCost.check(request, request.getLimits(), txn.index(), leases);
+            } catch (RequestRejectedException excessive) {
+                persistence.saveLimitEnforced();
+                throw excessive;
+            }
         }
     }
 
@@ -80,24 +111,8 @@ final class CommandExecutor {
     }
 
     private AppliedResult dispatch(InternalRaftRequest request, CommandContext command) {
-        if (request.hasPut()) {
-            KvCommandExecutor executor = executor(command);
-            executor.check(request.getPut());
-            return AppliedResult.of(
-                    executor.put(request.getPut()).setHeader(command.header()).build());
-        }
-        if (request.hasTxn()) {
-            return txn(request.getTxn(), command);
-        }
-        if (request.hasDeleteRange()) {
-            var response = executor(command).delete(request.getDeleteRange());
-            return AppliedResult.of(response.setHeader(command.header()).build());
-        }
-        if (request.hasRange()) {
-            KvCommandExecutor executor = executor(command);
-            return AppliedResult.of(executor.range(request.getRange()).toBuilder()
-                    .setHeader(command.header())
-                    .build());
+        if (request.hasPut() || request.hasTxn() || request.hasDeleteRange() || request.hasRange()) {
+            return executeOnKeys(request, command);
         }
         if (request.hasCompaction()) {
             return compact(request.getCompaction(), command);
@@ -109,17 +124,34 @@ final class CommandExecutor {
                 .orElse(AppliedResult.EMPTY);
     }
 
-    private KvCommandExecutor executor(CommandContext command) {
-        return new KvCommandExecutor(
-                command.txn(), leases, command.isAwaited(), store.memoryLimits().txnReadBytes());
+    private AppliedResult executeOnKeys(InternalRaftRequest request, CommandContext command) {
+        ReadMeter responseReads =
+                new ReadMeter(ApplyCost.MAX_VISITED_KEYS, store.memoryLimits().txnReadBytes());
+        KvCommandExecutor executor =
+                new KvCommandExecutor(command.txn(), leases, command.isAwaited(), reads, responseReads);
+        Message response = responseOf(request, executor, command);
+        reads.add(responseReads.keys(), responseReads.bytes());
+        return responseReads.isExceeded()
+                ? AppliedResult.rejected(RequestRejectedException.responseDropped())
+                : AppliedResult.of(response);
     }
 
-    private AppliedResult txn(TxnRequest request, CommandContext command) {
-        KvCommandExecutor executor = executor(command);
-        var response = executor.txn(request);
-        return executor.hasReadTooMuch()
-                ? AppliedResult.rejected(RequestRejectedException.responseDropped())
-                : AppliedResult.of(response.setHeader(command.header()).build());
+    private static Message responseOf(InternalRaftRequest request, KvCommandExecutor executor, CommandContext command) {
+        if (request.hasPut()) {
+            executor.check(request.getPut());
+            return executor.put(request.getPut()).setHeader(command.header()).build();
+        }
+        if (request.hasTxn()) {
+            return executor.txn(request.getTxn()).setHeader(command.header()).build();
+        }
+        if (request.hasDeleteRange()) {
+            return executor.delete(request.getDeleteRange())
+                    .setHeader(command.header())
+                    .build();
+        }
+        return executor.range(request.getRange()).toBuilder()
+                .setHeader(command.header())
+                .build();
     }
 
     private AppliedResult compact(CompactionRequest request, CommandContext command) {

@@ -5,6 +5,7 @@ import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.mvcc.ReadMeter;
 import dev.pharos.kvstore.mvcc.WriteTxn;
 import dev.pharos.kvstore.validation.KeyRangeSet;
 import dev.pharos.kvstore.validation.RangeQueryMapper;
@@ -23,7 +24,8 @@ import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Iterator;
-import java.util.Optional;
+import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Runs the puts, deletes, ranges and transactions of one log entry inside a store transaction, and attaches and
@@ -31,15 +33,23 @@ import java.util.Optional;
  */
 final class KvCommandExecutor implements RangeSource {
 
+    private static final RangeResult NOT_READ = new RangeResult(List.of(), false, 0);
+
     private final WriteTxn txn;
     private final LeaseStore leases;
     private final boolean awaited;
-    private final long maxReadBytes;
-    private long readBytes;
+
+    /** Counts the reads that decide what the command changes. They must run to their end on every member. */
+    private final ReadMeter conditionReads;
+
+    /** Limits the reads for the response, which only the member that has proposed the command makes. */
+    private final ReadMeter responseReads;
 
     /** @param awaited whether a caller waits for the responses; previous pairs and ranges are not read otherwise */
-    KvCommandExecutor(WriteTxn txn, LeaseStore leases, boolean awaited, long maxReadBytes) {
-        this.maxReadBytes = maxReadBytes;
+    KvCommandExecutor(
+            WriteTxn txn, LeaseStore leases, boolean awaited, ReadMeter conditionReads, ReadMeter responseReads) {
+        this.conditionReads = conditionReads;
+        this.responseReads = responseReads;
         this.txn = txn;
         this.leases = leases;
         this.awaited = awaited;
@@ -57,7 +67,17 @@ final class KvCommandExecutor implements RangeSource {
 
     @Override
     public RangeResult range(RangeQuery query) {
-        return txn.range(query);
+        return txn.range(query, conditionReads);
+    }
+
+    @Override
+    public boolean allMatch(RangeQuery query, Predicate<EncodedKeyValue> test) {
+        return txn.allMatch(query, test, conditionReads);
+    }
+
+    @Override
+    public long count(KeyRange range) {
+        return txn.index().count(range);
     }
 
     /** Rejects a put whose lease or key doesn't exist. */
@@ -78,8 +98,7 @@ final class KvCommandExecutor implements RangeSource {
     }
 
     private void requireKey(PutRequest request) {
-        if (keepsValueOrLease(request)
-                && txn.get(Bytes.fromByteString(request.getKey())).isEmpty()) {
+        if (keepsValueOrLease(request) && count(KeyRange.single(Bytes.fromByteString(request.getKey()))) == 0) {
             throw new RequestRejectedException(EtcdError.KEY_NOT_FOUND);
         }
     }
@@ -87,13 +106,13 @@ final class KvCommandExecutor implements RangeSource {
     PutResponse.Builder put(PutRequest request) {
         Bytes key = Bytes.fromByteString(request.getKey());
         PutResponse.Builder response = PutResponse.newBuilder();
-        Bytes value = Bytes.fromByteString(request.getValue());
-        boolean returnsPrevious = awaited && request.getPrevKv();
-        if (request.getIgnoreValue() || returnsPrevious) {
-            Optional<EncodedKeyValue> previous = txn.get(key);
-            value = request.getIgnoreValue() ? previous.orElseThrow().value() : value;
-            previous.filter(pair -> returnsPrevious)
-                    .ifPresent(pair -> response.setPrevKv(RangeResponseMapper.toMessage(pair)));
+        Bytes value = request.getIgnoreValue()
+                ? txn.get(key).orElseThrow().value()
+                : Bytes.fromByteString(request.getValue());
+        if (request.getPrevKv()) {
+            readForResponse(RangeQuery.of(KeyRange.single(key)))
+                    .kvs()
+                    .forEach(pair -> response.setPrevKv(RangeResponseMapper.toMessage(pair)));
         }
         long lease = request.getIgnoreLease() ? leases.leaseOf(key) : request.getLease();
         txn.put(key, value, lease);
@@ -104,8 +123,8 @@ final class KvCommandExecutor implements RangeSource {
     DeleteRangeResponse.Builder delete(DeleteRangeRequest request) {
         KeyRange range = KeyRange.from(request.getKey(), request.getRangeEnd());
         DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
-        if (awaited && request.getPrevKv()) {
-            for (EncodedKeyValue pair : txn.range(RangeQuery.of(range)).kvs()) {
+        if (request.getPrevKv()) {
+            for (EncodedKeyValue pair : readForResponse(RangeQuery.of(range)).kvs()) {
                 response.addPrevKvs(RangeResponseMapper.toMessage(pair));
             }
         }
@@ -113,18 +132,22 @@ final class KvCommandExecutor implements RangeSource {
     }
 
     RangeResponse range(RangeRequest request) {
-        if (!awaited || hasReadTooMuch()) {
-            return RangeResponse.getDefaultInstance();
-        }
-        RangeResponse response = RangeResponseMapper.toResponse(
-                ResponseHeaderFactory.inTxn(revision()), txn.range(RangeQueryMapper.of(request)));
-        readBytes += response.getSerializedSize();
-        return response;
+        return awaited
+                ? RangeResponseMapper.toResponse(
+                        ResponseHeaderFactory.inTxn(revision()), readForResponse(RangeQueryMapper.of(request)))
+                : RangeResponse.getDefaultInstance();
     }
 
-    /** Whether the read limit is exceeded. Further ranges are then skipped, and the response must not be sent. */
-    boolean hasReadTooMuch() {
-        return readBytes > maxReadBytes;
+    /** Never interrupts the command because of the read limit, because the other members apply all of it. */
+    private RangeResult readForResponse(RangeQuery query) {
+        try {
+            return awaited && !responseReads.isExceeded() ? txn.range(query, responseReads) : NOT_READ;
+        } catch (RequestRejectedException rejected) {
+            if (!responseReads.isExceeded()) {
+                throw rejected;
+            }
+            return NOT_READ;
+        }
     }
 
     /** Chooses the branches, checks all their operations, then runs them. The response has no header. */

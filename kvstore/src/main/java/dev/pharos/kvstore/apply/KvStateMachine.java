@@ -8,6 +8,8 @@ import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.model.ChangeBatch.ChangeBatchListener;
 import dev.pharos.kvstore.mvcc.MvccStore;
+import dev.pharos.kvstore.mvcc.ReadMeter;
+import dev.pharos.kvstore.v2store.V2Event;
 import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.kvstore.validation.TxnValidator;
@@ -189,8 +191,14 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     }
 
     private AppliedResult executeV2(Request request) {
+        boolean isLimited = request.hasLimits() && state.executor().areInForce(request.getLimits());
         try {
-            return state.v2().apply(request).map(AppliedResult::of).orElse(AppliedResult.EMPTY);
+            Optional<V2Event> last =
+                    state.v2().apply(request, isLimited ? request.getLimits().getChangedBytes() : Long.MAX_VALUE);
+            if (isLimited && state.v2().hasPostponedExpiry(request)) {
+                state.writer().saveLimitEnforced();
+            }
+            return last.map(AppliedResult::of).orElse(AppliedResult.EMPTY);
         } catch (V2Exception rejected) {
             return AppliedResult.rejected(rejected);
         }
@@ -239,6 +247,17 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
         if (!batch.events().isEmpty()) {
             listeners.changes().published(batch);
         }
+    }
+
+    /** A new member may run etcd, which would apply the entries that the other members rejected for their limits. */
+    @Override
+    public boolean requiresSnapshotForNewMembers() {
+        return state.writer().hasEnforcedLimit();
+    }
+
+    /** Returns what the conditions and the responses of all commands have read so far. */
+    ReadMeter reads() {
+        return state.executor().reads();
     }
 
     /** The store itself is the snapshot, so it is enough to flush it. */

@@ -3,7 +3,6 @@ package dev.pharos.kvstore.apply;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.Content;
-import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.Compare.CompareTarget;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
@@ -20,10 +19,6 @@ import java.util.List;
  * @param nested the branches of the nested transactions in the chosen branch, in order
  */
 record TxnBranches(boolean succeeded, List<TxnBranches> nested) {
-    private static final int KEYS_PER_PAGE = 100;
-
-    /** Smaller than for keys, because each pair may be as large as the largest request. */
-    private static final int PAIRS_PER_PAGE = 10;
 
     static TxnBranches choose(TxnRequest txn, RangeSource before) {
         boolean succeeded = true;
@@ -50,38 +45,26 @@ record TxnBranches(boolean succeeded, List<TxnBranches> nested) {
     /** Returns whether all keys in the range satisfy the compare. An empty range is treated as an absent key. */
     private static boolean holds(Compare compare, RangeSource state) {
         KeyRange range = KeyRange.from(compare.getKey(), compare.getRangeEnd());
-        RangeResult page = readPage(compare, range, state);
-        if (page.kvs().isEmpty()) {
-            return holdsForAbsent(compare);
+        RangeQuery query = RangeQuery.of(range).withContent(readsValues(compare) ? Content.PAIRS : Content.KEYS_ONLY);
+        if (range.isSingle()) {
+            List<EncodedKeyValue> found = state.range(query).kvs();
+            return found.isEmpty() ? holdsForAbsent(compare) : holds(compare, found.get(0));
         }
-        while (true) {
-            for (EncodedKeyValue pair : page.kvs()) {
-                if (!holds(compare, pair)) {
-                    return false;
-                }
-            }
-            if (!page.more()) {
-                return true;
-            }
-            Bytes last = page.kvs().get(page.kvs().size() - 1).key();
-            page = readPage(compare, new KeyRange(last.successor(), range.rangeEnd()), state);
-        }
-    }
-
-    /** Reads one page, because a range may be larger than the memory. */
-    private static RangeResult readPage(Compare compare, KeyRange range, RangeSource state) {
-        Content content = contentFor(compare.getTarget());
-        return state.range(RangeQuery.of(range)
-                .withContent(content)
-                .withLimit(content == Content.KEYS_ONLY ? KEYS_PER_PAGE : PAIRS_PER_PAGE));
+        return state.count(range) == 0 ? holdsForAbsent(compare) : state.allMatch(query, pair -> holds(compare, pair));
     }
 
     /** The index contains revisions and versions; values and leases must be read from disk. */
-    private static Content contentFor(CompareTarget target) {
-        return switch (target) {
-            case VERSION, CREATE, MOD, UNRECOGNIZED -> Content.KEYS_ONLY;
-            case VALUE, LEASE -> Content.PAIRS;
-        };
+    static boolean readsValues(Compare compare) {
+        return compare.getTarget() == CompareTarget.VALUE || compare.getTarget() == CompareTarget.LEASE;
+    }
+
+    /** Returns whether the compare tests that a range is empty, so that it ends at the first key. */
+    static boolean failsForEveryKey(Compare compare) {
+        return compare.getResult() == Compare.CompareResult.EQUAL
+                && switch (compare.getTarget()) {
+                    case VERSION, CREATE, MOD -> holdsForAbsent(compare);
+                    case VALUE, LEASE, UNRECOGNIZED -> false;
+                };
     }
 
     private static boolean holds(Compare compare, EncodedKeyValue pair) {

@@ -135,8 +135,8 @@ public final class Authorizer implements Rpc.Footprint {
 
     /** Requires access to all keys that are attached to a lease. */
     private void requireLease(Access access, long id) {
-        if (!isRoot()) {
-            requireLeaseKeys(access, leases.unsortedKeysOf(id));
+        if (!isRoot() && leases.attachedBytes(id) > 0) {
+            requireAllowed(access, leases.allKeysMatch(id, permissions().keysFor(access)));
         }
     }
 
@@ -151,13 +151,15 @@ public final class Authorizer implements Rpc.Footprint {
 
     /** Requires access to keys that the caller hasn't named. The explanation must not reveal them. */
     public void requireLeaseKeys(Access access, List<Bytes> keys) {
-        if (keys.isEmpty() || isRoot()) {
-            return;
+        if (!keys.isEmpty() && !isRoot()) {
+            requireAllowed(access, keys.stream().allMatch(permissions().keysFor(access)));
         }
+    }
+
+    private void requireAllowed(Access access, boolean areLeaseKeysAllowed) {
         requireCurrentUser();
-        UserPermissions granted = permissions();
-        if (!keys.stream().allMatch(key -> granted.allows(access, KeyRange.single(key)))) {
-            throw denied(granted.explain(access, "a key that is attached to the lease"));
+        if (!areLeaseKeysAllowed) {
+            throw denied(permissions().explain(access, "a key that is attached to the lease"));
         }
         hasUsedGrant = true;
     }

@@ -3,9 +3,11 @@ package dev.pharos.kvstore.auth;
 import dev.pharos.kvstore.validation.KeyRangeSet;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.authpb.Role;
+import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The keys that one user may read and write: the permissions of all its roles, merged. Immutable. */
@@ -20,6 +22,8 @@ public final class UserPermissions {
     private final boolean isRoot;
     private final KeyRangeSet readable;
     private final KeyRangeSet writable;
+    private final Predicate<Bytes> readableKeys = key -> allows(Access.READ, KeyRange.single(key));
+    private final Predicate<Bytes> writableKeys = key -> allows(Access.WRITE, KeyRange.single(key));
 
     public UserPermissions(String user, List<Role> roles) {
         this.user = user;
@@ -52,6 +56,11 @@ public final class UserPermissions {
 
     public boolean allows(Access access, KeyRange range) {
         return isRoot || (access == Access.READ ? readable : writable).covers(range);
+    }
+
+    /** Returns the test for single keys. It is always the same object, so that its results can be cached. */
+    Predicate<Bytes> keysFor(Access access) {
+        return access == Access.READ ? readableKeys : writableKeys;
     }
 
     /** Returns the parts of a range that this user may read, in order. */

@@ -44,6 +44,15 @@ public record ClusterState(
                 .anyMatch(member -> member.peerUrls().stream().anyMatch(peerUrls::contains));
     }
 
+    /** Returns a number that changes when a member is added or removed. */
+    public long membershipChecksum() {
+        long sum = 0;
+        for (long id : members.keySet()) {
+            sum += id;
+        }
+        return sum;
+    }
+
     public long learners() {
         return members.values().stream().filter(ClusterMember::isLearner).count();
     }

@@ -352,6 +352,11 @@ public final class DataDir {
         return member().resolve("last-backup");
     }
 
+    /** The file in which this member remembers the limits of the other members. */
+    public Path peerLimits() {
+        return member().resolve("peer-limits");
+    }
+
     /** The file in which the console records when this member applied which revision. */
     public Path timeline() {
         return member().resolve("timeline");

@@ -78,24 +78,6 @@ public final class IndexCursor {
         return false;
     }
 
-    /**
-     * Skips the next entries, many at a time.
-     *
-     * @return the memory that their keys use outside the index, with some overhead for each; 0 if there are none
-     */
-    public long passKeyBytes() {
-        isPositioned = false;
-        while (leaf != null) {
-            int first = index + 1;
-            if (first < limit) {
-                index = limit - 1;
-                return leaf.keyBytes(first, limit);
-            }
-            leaveLeaf(false);
-        }
-        return 0;
-    }
-
     /** Returns a copy of the key. */
     public Bytes key() {
         return Bytes.wrapUnsafe(leaf().key(index));

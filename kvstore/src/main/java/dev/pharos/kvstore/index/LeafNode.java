@@ -202,11 +202,6 @@ final class LeafNode extends IndexNode {
         return prefix + end(index) - suffix(index);
     }
 
-    /** Returns the size of the keys in a non-empty range of entries, including the entries' encoded numbers. */
-    long keyBytes(int from, int to) {
-        return (long) (to - from) * prefix + end(to - 1) - start(from);
-    }
-
     void copyKey(int index, byte[] target, int at) {
         int suffix = suffix(index);
         System.arraycopy(data, 0, target, at, prefix);

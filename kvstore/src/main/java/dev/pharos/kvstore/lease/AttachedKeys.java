@@ -3,8 +3,11 @@ package dev.pharos.kvstore.lease;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +25,14 @@ final class AttachedKeys extends SlotHashTable {
     /** The heap that a key uses in addition to its bytes. */
     private static final long KEY_BYTES = 40;
 
+    private static final int MIN_KEYS_TO_REMEMBER = 64;
+    private static final int MAX_REMEMBERED = 1024;
+
     private final LeaseTable leases;
+
+    /** For leases with many keys, the last test that all of those keys pass. */
+    private final Map<Integer, Predicate<Bytes>> passedTests = new HashMap<>();
+
     /** Random hash seed: clients choose the keys, and without it they could choose many with the same hash. */
     private final long secret = ThreadLocalRandom.current().nextLong() | 1;
 
@@ -102,7 +112,28 @@ final class AttachedKeys extends SlotHashTable {
         return found;
     }
 
+    boolean allMatch(int lease, Predicate<Bytes> test) {
+        if (test.equals(passedTests.get(lease))) {
+            return true;
+        }
+        int count = 0;
+        for (int slot = leases.firstKey(lease); slot != NONE; slot = nexts[slot]) {
+            if (!test.test(key(slot))) {
+                return false;
+            }
+            count++;
+        }
+        if (count >= MIN_KEYS_TO_REMEMBER) {
+            if (passedTests.size() == MAX_REMEMBERED) {
+                passedTests.clear();
+            }
+            passedTests.put(lease, test);
+        }
+        return true;
+    }
+
     void detachAll(int lease) {
+        passedTests.remove(lease);
         int slot = leases.firstKey(lease);
         while (slot != NONE) {
             int next = nexts[slot];
@@ -152,6 +183,10 @@ final class AttachedKeys extends SlotHashTable {
     private void link(int slot, int lease) {
         int first = leases.firstKey(lease);
         owners[slot] = lease;
+        leases.addAttachedBytes(lease, LeaseStore.bytesOfChange(key(slot).length()));
+        if (!passedTests.isEmpty()) {
+            passedTests.computeIfPresent(lease, (same, test) -> test.test(key(slot)) ? test : null);
+        }
         previouses[slot] = NONE;
         nexts[slot] = first;
         if (first != NONE) {
@@ -161,6 +196,8 @@ final class AttachedKeys extends SlotHashTable {
     }
 
     private void unlink(int slot) {
+        leases.addAttachedBytes(
+                owners[slot], -LeaseStore.bytesOfChange(key(slot).length()));
         int next = nexts[slot];
         int previous = previouses[slot];
         if (next != NONE) {

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaseStore {
     private static final int SLOTS_PER_LOCK = 4096;
+
+    /** The rows, the event and the index nodes of a changed key. This value is part of the format of the log. */
+    private static final long CHANGE_OVERHEAD_BYTES = 128;
 
     static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
@@ -219,6 +223,31 @@ public final class LeaseStore {
         synchronized (lock) {
             int slot = leases.find(id);
             return slot == LeaseTable.NONE ? new ArrayList<>() : keys.keysOf(slot);
+        }
+    }
+
+    /** Returns what writing or deleting a key counts against the limit for the changes of one log entry. */
+    public static long bytesOfChange(int keyLength) {
+        return CHANGE_OVERHEAD_BYTES + keyLength;
+    }
+
+    /** Returns the sum of {@link #bytesOfChange} for the keys of a lease; 0 if there is no such lease. */
+    public long attachedBytes(long id) {
+        synchronized (lock) {
+            int slot = leases.find(id);
+            return slot == LeaseTable.NONE ? 0 : leases.attachedBytes(slot);
+        }
+    }
+
+    /**
+     * Returns whether all keys of a lease pass a test. Repeating an equal test takes constant time.
+     *
+     * @param test must be quick and depend only on the key, because it also runs under the lock for later keys
+     */
+    public boolean allKeysMatch(long id, Predicate<Bytes> test) {
+        synchronized (lock) {
+            int slot = leases.find(id);
+            return slot == LeaseTable.NONE || keys.allMatch(slot, test);
         }
     }
 

@@ -19,7 +19,7 @@ final class LeaseTable extends SlotHashTable {
     private static final int MIN_SLOTS = 16;
 
     /** The heap that a lease uses here and in {@link LeaseDeadlines} when the arrays have just grown. */
-    private static final long HEAP_BYTES_PER_LEASE = 84;
+    private static final long HEAP_BYTES_PER_LEASE = 96;
 
     private long[] ids = new long[MIN_SLOTS];
     /** 0 marks a free slot. */
@@ -28,6 +28,9 @@ final class LeaseTable extends SlotHashTable {
     private long[] remainings = new long[MIN_SLOTS];
     /** The slot of the lease's first attached key; in a free slot, the next free one. */
     private int[] firstKeys = new int[MIN_SLOTS];
+
+    /** See {@link LeaseStore#attachedBytes}. */
+    private long[] attachedBytes = new long[MIN_SLOTS];
 
     private @Nullable Owner[] owners = new Owner[MIN_SLOTS];
     private final Map<Tenant, Owner> ownersByTenant = new HashMap<>();
@@ -79,6 +82,7 @@ final class LeaseTable extends SlotHashTable {
         ttls[slot] = lease.ttlSeconds();
         remainings[slot] = lease.remainingSeconds();
         firstKeys[slot] = NONE;
+        attachedBytes[slot] = 0;
         insertSlot(slot);
         return slot;
     }
@@ -168,6 +172,14 @@ final class LeaseTable extends SlotHashTable {
         remainings[slot] = seconds;
     }
 
+    long attachedBytes(int slot) {
+        return attachedBytes[slot];
+    }
+
+    void addAttachedBytes(int slot, long bytes) {
+        attachedBytes[slot] += bytes;
+    }
+
     int firstKey(int slot) {
         return firstKeys[slot];
     }
@@ -193,6 +205,7 @@ final class LeaseTable extends SlotHashTable {
             ttls = Arrays.copyOf(ttls, length);
             remainings = Arrays.copyOf(remainings, length);
             firstKeys = Arrays.copyOf(firstKeys, length);
+            attachedBytes = Arrays.copyOf(attachedBytes, length);
             owners = Arrays.copyOf(owners, length);
         }
     }

@@ -61,6 +61,10 @@ public record RangeQuery(KeyRange range, long revision, long limit, Sort sort, F
         return new RangeQuery(range, 0, 0, Sort.BY_KEY, Filter.NONE, Content.PAIRS);
     }
 
+    public boolean isInKeyOrder() {
+        return sort.target() == SortTarget.KEY && sort.order() != SortOrder.DESCEND;
+    }
+
     public RangeQuery at(long otherRevision) {
         return new RangeQuery(range, otherRevision, limit, sort, filter, content);
     }

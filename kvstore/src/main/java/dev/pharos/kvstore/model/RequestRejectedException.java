@@ -35,6 +35,6 @@ public final class RequestRejectedException extends RuntimeException {
     /** A timeout tells clients that the outcome is unknown, so they do not blindly retry the write. */
     public static RequestRejectedException responseDropped() {
         return new RequestRejectedException(
-                EtcdError.TIMEOUT, "the write was applied, but the member has too little memory for the response");
+                EtcdError.TIMEOUT, "the write was applied, but its response exceeds the limits of the member");
     }
 }

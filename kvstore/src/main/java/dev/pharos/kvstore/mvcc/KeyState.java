@@ -25,4 +25,10 @@ interface KeyState {
     default EncodedKeyValue withoutPair() {
         return EncodedKeyValue.of(key(), Bytes.EMPTY, new Metadata(createRevision(), modifiedRevision(), version(), 0));
     }
+
+    /** Returns a pair with only the revisions and the version, which is cheap however long the key is. */
+    default EncodedKeyValue onlyNumbers() {
+        return EncodedKeyValue.of(
+                Bytes.EMPTY, Bytes.EMPTY, new Metadata(createRevision(), modifiedRevision(), version(), 0));
+    }
 }

@@ -48,10 +48,12 @@ final class KeyValueFetcher implements AutoCloseable {
         if (state.modifiedRevision() <= snapshot.settledRevision()) {
             pair = isScanning ? scanTo(state) : lookUp(state);
         }
-        return pair != null
-                ? pair
-                : snapshot.requireRecord(new SubRevision(state.modifiedRevision(), state.modifiedSub()), revision)
-                        .pair();
+        if (pair != null) {
+            snapshot.countValue(pair);
+            return pair;
+        }
+        return snapshot.requireRecord(new SubRevision(state.modifiedRevision(), state.modifiedSub()), revision)
+                .pair();
     }
 
     private @Nullable Bytes lookUp(KeyState state) {

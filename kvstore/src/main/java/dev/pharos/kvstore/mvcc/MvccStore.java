@@ -149,7 +149,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
 
     private ReadView viewOf(KeyIndex index, long revision, long compactRevision) {
         ReadSnapshot snapshot = new ReadSnapshot(
-                index, backend, lookup, revision, revision, compactRevision, () -> newest.lastCompaction());
+                index, backend, lookup, revision, revision, compactRevision, () -> newest.lastCompaction(), null);
         return new ReadView(snapshot, cache);
     }
 
@@ -415,8 +415,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
          *
          * @param oldIndexBytes the limit for old indexes that clients read in pages; one is always kept
          * @param v2CacheBytes the cache of v2 keys
-         * @param txnReadBytes the limit for what one transaction reads when it is applied. Writes between the size
-         *     estimate and the transaction's entry can make the response larger than the admitted size
+         * @param txnReadBytes the limit for what one request reads while it is applied
          */
         public record Memory(long oldIndexBytes, long v2CacheBytes, long txnReadBytes) {}
 

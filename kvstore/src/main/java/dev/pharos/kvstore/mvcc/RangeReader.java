@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +54,20 @@ public final class RangeReader {
         if (query.range().isSingle() && isNewest()) {
             return single();
         }
-        return isSorted(query) ? sorted() : inKeyOrder();
+        return query.isInKeyOrder() ? inKeyOrder() : sorted();
+    }
+
+    /** Tests the pairs of the range one at a time, because the range may be larger than the memory. */
+    boolean allMatch(Predicate<EncodedKeyValue> test) {
+        RevisionKeyIterator keys = iterate(query.range());
+        try (KeyValueFetcher pairs = new KeyValueFetcher(snapshot, revision, Long.MAX_VALUE)) {
+            while (keys.next()) {
+                if (!test.test(query.content() == Content.PAIRS ? pairs.read(keys) : keys.onlyNumbers())) {
+                    return false;
+                }
+            }
+            return true;
+        }
     }
 
     /** Returns the number of keys that are alive at the revision. */
@@ -103,11 +117,6 @@ public final class RangeReader {
         return new RevisionKeyIterator(snapshot, revision, snapshot.index().cursor(KeyRange.all())).next();
     }
 
-    /** Returns whether the result is in another order than key order. */
-    static boolean isSorted(RangeQuery query) {
-        return query.sort().order() == SortOrder.DESCEND || query.sort().target() != SortTarget.KEY;
-    }
-
     private boolean isNewest() {
         return revision == snapshot.revision();
     }
@@ -133,7 +142,12 @@ public final class RangeReader {
         if (query.content() != Content.KEYS_ONLY) {
             return pairs.read(key);
         }
-        return query.sort().target() == SortTarget.VALUE ? pairs.read(key).withoutValue() : key.withoutPair();
+        if (query.sort().target() == SortTarget.VALUE) {
+            return pairs.read(key).withoutValue();
+        }
+        EncodedKeyValue onlyKey = key.withoutPair();
+        snapshot.countValue(onlyKey.encoded());
+        return onlyKey;
     }
 
     private RangeResult inKeyOrder() {

@@ -24,7 +24,7 @@ public final class RangeScan {
      * @throws dev.pharos.kvstore.model.RequestRejectedException FUTURE_REVISION or COMPACTED
      */
     RangeScan(ReadSnapshot snapshot, RangeQuery query) {
-        if (RangeReader.isSorted(query) || query.content() == Content.COUNT_ONLY) {
+        if (!query.isInKeyOrder() || query.content() == Content.COUNT_ONLY) {
             throw new IllegalArgumentException("a scan only supports key order and returns pairs");
         }
         this.snapshot = snapshot;

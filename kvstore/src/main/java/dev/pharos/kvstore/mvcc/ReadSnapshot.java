@@ -1,11 +1,13 @@
 package dev.pharos.kvstore.mvcc;
 
 import dev.pharos.kvstore.backend.RowReader;
+import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.KeyLookup;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.raft.check.Invariant;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.value.Bytes;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param settledRevision changes up to this revision are in the rows; later ones are only in {@code lookup}
  * @param compactRevision the compact revision at the time of the snapshot; -1 if the store was never compacted
  * @param newestCompactRevision returns the current compact revision
+ * @param meter counts the work of the read; null if the read has no limit
  */
 record ReadSnapshot(
         KeyLookup index,
@@ -26,12 +29,37 @@ record ReadSnapshot(
         long revision,
         long settledRevision,
         long compactRevision,
-        LongSupplier newestCompactRevision) {
+        LongSupplier newestCompactRevision,
+        @Nullable ReadMeter meter) {
+
+    ReadSnapshot withMeter(ReadMeter other) {
+        return new ReadSnapshot(
+                index, rowReader, lookup, revision, settledRevision, compactRevision, newestCompactRevision, other);
+    }
+
+    void countKey(IndexCursor key) {
+        if (meter != null) {
+            meter.visitKey(key.keyLength());
+        }
+    }
+
+    void countValue(Bytes pair) {
+        if (meter != null) {
+            meter.readValue(pair.length());
+        }
+    }
 
     /** Returns the same snapshot with other rows, which must be at least as new and protected from compactions. */
     ReadSnapshot withRows(RowReader otherRows) {
         return new ReadSnapshot(
-                index, otherRows, RecordLookup.in(otherRows), revision, settledRevision, compactRevision, () -> 0);
+                index,
+                otherRows,
+                RecordLookup.in(otherRows),
+                revision,
+                settledRevision,
+                compactRevision,
+                () -> 0,
+                meter);
     }
 
     /** Returns the same snapshot with the rows and the compact revision of a later one. */
@@ -43,7 +71,8 @@ record ReadSnapshot(
                 revision,
                 settledRevision,
                 later.compactRevision,
-                later.newestCompactRevision);
+                later.newestCompactRevision,
+                later.meter);
     }
 
     /** Returns the revision that a query reads. */
@@ -75,7 +104,7 @@ record ReadSnapshot(
         if (!subRevision.isPresent()) {
             return null;
         }
-        HistoryRow found = lookup.at(subRevision);
+        HistoryRow found = find(subRevision);
         if (found == null) {
             requireNotCompacted(wanted);
         }
@@ -84,7 +113,7 @@ record ReadSnapshot(
 
     /** Returns a record that can only be missing if a compaction beyond the wanted revision has removed it. */
     HistoryRow requireRecord(SubRevision subRevision, long wanted) {
-        HistoryRow found = lookup.at(subRevision);
+        HistoryRow found = find(subRevision);
         if (found == null) {
             requireNotCompacted(wanted);
             Invariant.check(
@@ -92,6 +121,14 @@ record ReadSnapshot(
             throw new IllegalStateException("not reached");
         }
         return found;
+    }
+
+    private @Nullable HistoryRow find(SubRevision position) {
+        HistoryRow row = lookup.at(position);
+        if (row != null) {
+            countValue(row.pair());
+        }
+        return row;
     }
 
     private void requireNotCompacted(long wanted) {

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.IndexEntry;
+import dev.pharos.kvstore.index.KeyLookup;
+import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RangeQuery;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,14 +88,18 @@ public final class ReadView {
         return snapshot.index().pairBytes(range, limit);
     }
 
-    /** Returns the memory that the keys of a range use, deleted ones included, with some overhead for each. */
-    public long keyBytes(KeyRange range) {
-        IndexCursor keys = snapshot.index().cursor(range);
-        long sum = 0;
-        for (long some = keys.passKeyBytes(); some > 0; some = keys.passKeyBytes()) {
-            sum += some;
-        }
-        return sum;
+    /** Returns whether all keys of a range pass a test. With KEYS_ONLY, the test sees only their numbers. */
+    public boolean allMatch(RangeQuery query, Predicate<EncodedKeyValue> test) {
+        return new RangeReader(snapshot, query).allMatch(test);
+    }
+
+    public KeyLookup index() {
+        return snapshot.index();
+    }
+
+    /** Returns the same view for one thread, whose reads fail with REQUEST_TOO_LARGE beyond the meter's limits. */
+    public ReadView withMeter(ReadMeter meter) {
+        return new ReadView(snapshot.withMeter(meter), recent);
     }
 
     /** Returns the index entry of a key without reading its pair. Recently deleted keys have an entry too. */

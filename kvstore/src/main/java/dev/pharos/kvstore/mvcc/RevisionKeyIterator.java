@@ -32,6 +32,7 @@ final class RevisionKeyIterator implements KeyState {
     boolean next() {
         boolean isNewest = revision == snapshot.revision();
         while (isNewest ? cursor.nextLive() : cursor.next()) {
+            snapshot.countKey(cursor);
             past = null;
             resolved = cursor.modifiedRevision() <= revision;
             if (resolved ? cursor.isLive() : wasAlive()) {

@@ -74,9 +74,9 @@ final class StagedChanges {
     }
 
     /** Returns the store with all staged changes, as of a revision. */
-    ReadSnapshot snapshotAt(long asOf) {
+    ReadSnapshot snapshotAt(long asOf, ReadMeter meter) {
         return new ReadSnapshot(
-                editor, rowReader, records, asOf, publishedRevision, compactRevision, () -> compactRevision);
+                editor, rowReader, records, asOf, publishedRevision, compactRevision, () -> compactRevision, meter);
     }
 
     @Nullable

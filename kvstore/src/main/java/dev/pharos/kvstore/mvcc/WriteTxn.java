@@ -2,6 +2,7 @@ package dev.pharos.kvstore.mvcc;
 
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.IndexEntry;
+import dev.pharos.kvstore.index.KeyLookup;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RangeQuery;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +51,22 @@ public final class WriteTxn {
      * @throws dev.pharos.kvstore.model.RequestRejectedException FUTURE_REVISION or COMPACTED
      */
     public RangeResult range(RangeQuery query) {
-        return new RangeReader(stage.snapshotAt(revision()), query).read();
+        return range(query, ReadMeter.unlimited());
+    }
+
+    /** Runs a query that fails with REQUEST_TOO_LARGE when it exceeds the meter's limits. */
+    public RangeResult range(RangeQuery query, ReadMeter meter) {
+        return new RangeReader(stage.snapshotAt(revision(), meter), query).read();
+    }
+
+    /** Returns whether all keys of a range pass a test. With KEYS_ONLY, the test sees only their numbers. */
+    public boolean allMatch(RangeQuery query, Predicate<EncodedKeyValue> test, ReadMeter meter) {
+        return new RangeReader(stage.snapshotAt(revision(), meter), query).allMatch(test);
+    }
+
+    /** Returns the index, including the changes of this transaction. */
+    public KeyLookup index() {
+        return stage.editor();
     }
 
     /** Returns the index entry of a key without reading its pair. Recently deleted keys have an entry too. */

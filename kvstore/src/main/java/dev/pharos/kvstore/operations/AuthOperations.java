@@ -19,15 +19,8 @@ public final class AuthOperations {
 
     private final MemberContext member;
     private final WriteGate gate;
-    private final long maxHeapBytes;
 
-    /**
-     * Creates the operations of a member.
-     *
-     * @param maxHeapBytes the memory for all users and roles
-     */
-    public AuthOperations(MemberContext member, WriteGate gate, long maxHeapBytes) {
-        this.maxHeapBytes = maxHeapBytes;
+    public AuthOperations(MemberContext member, WriteGate gate) {
         this.gate = gate;
         this.member = member;
     }
@@ -46,6 +39,7 @@ public final class AuthOperations {
         if (grows || request.hasAuthUserChangePassword()) {
             requireSmall(request.build());
         }
+        long maxHeapBytes = member.limits().smallest().userBytes();
         if (grows && member.auth().heapBytes() > maxHeapBytes) {
             throw new RequestRejectedException(
                     EtcdError.NO_SPACE,

@@ -1,14 +1,13 @@
 package dev.pharos.kvstore.operations;
 
 import com.google.protobuf.Message;
+import dev.pharos.kvstore.apply.ApplyCost;
 import dev.pharos.kvstore.apply.RangeResponseMapper;
-import dev.pharos.kvstore.apply.RangeSource;
 import dev.pharos.kvstore.apply.ReadOnlyTxn;
 import dev.pharos.kvstore.auth.Principal;
-import dev.pharos.kvstore.model.RangeQuery;
-import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.MvccStore.FrozenView;
+import dev.pharos.kvstore.mvcc.ReadMeter;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.operations.OperationListener.Read;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
@@ -43,6 +42,7 @@ import java.util.function.Supplier;
 /** Puts, deletes, transactions and compactions, and the views for reads. Thread-safe. */
 public final class KvOperations {
     private static final long MAX_BYTES_ON_EVENT_LOOP = 256 * 1024;
+    private static final long MAX_KEYS_ON_EVENT_LOOP = 10_000;
 
     /**
      * The number of operations, including nested ones, that can be validated on an event loop within about a
@@ -194,10 +194,10 @@ public final class KvOperations {
     public CompletionStage<DeleteRangeResponse> deleteRange(
             Principal principal, DeleteRangeRequest request, MemoryReservation reservation) {
         RequestValidator.validateDeleteRange(request);
-        boolean isPlain = request.getRangeEnd().isEmpty() && !request.getPrevKv();
+
         return withMemory(
                 reservation,
-                isPlain ? 0 : ReadCost.bytes(request, member.store().view()),
+                ReadCost.bytes(request, member.store().view()),
                 () -> gate.propose(
                         principal,
                         InternalRaftRequest.newBuilder().setDeleteRange(request),
@@ -232,13 +232,32 @@ public final class KvOperations {
         } catch (RequestRejectedException invalid) {
             throw spaceErrorOr(invalid, InternalRaftRequest.newBuilder().setTxn(request));
         }
-        if (operations <= MAX_OPERATIONS_ON_EVENT_LOOP
-                && ReadCost.isQuick(request, member.store().view())) {
+        if (operations <= MAX_OPERATIONS_ON_EVENT_LOOP && isQuick(checkCost(request))) {
             return executeTxn(principal, request, reservation, Runnable::run);
         }
         Executor worker = workers.of(principal.tenant());
-        return CompletableFuture.supplyAsync(() -> executeTxn(principal, request, reservation, worker), worker)
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            checkCost(request);
+                            return executeTxn(principal, request, reservation, worker);
+                        },
+                        worker)
                 .thenCompose(response -> response);
+    }
+
+    private ApplyCost checkCost(TxnRequest request) {
+        return member.checkCost(InternalRaftRequest.newBuilder().setTxn(request));
+    }
+
+    private static boolean isQuick(ApplyCost cost) {
+        return !cost.readsHistory()
+                && cost.visitedKeys() <= MAX_KEYS_ON_EVENT_LOOP
+                && cost.readBytes() <= MAX_BYTES_ON_EVENT_LOOP;
+    }
+
+    private ReadView metered(ReadView view) {
+        return view.withMeter(new ReadMeter(
+                ApplyCost.MAX_VISITED_KEYS, member.limits().smallest().readBytes()));
     }
 
     /** @param reader runs a read-only transaction once the state is fresh enough */
@@ -258,23 +277,22 @@ public final class KvOperations {
         }
         return withMemory(
                 reservation,
-                ReadCost.bytes(request, member.store().view()),
+                ReadCost.bytes(request, metered(member.store().view())),
                 () -> gate.propose(principal, command, TxnResponse.class));
     }
 
     private CompletionStage<TxnResponse> read(TxnRequest request, MemoryReservation reservation) {
         ReadView view = view();
-        long bytes = ReadCost.bytes(request, view);
+        long bytes = ReadCost.bytes(request, metered(view));
         Executor executor = bytes <= MAX_BYTES_ON_EVENT_LOOP ? Runnable::run : workers.of(reservation.tenant());
-        Supplier<TxnResponse> reading =
-                () -> ReadOnlyTxn.run(request, new ViewReader(view), member.header(view.revision()));
+        Supplier<TxnResponse> reading = () -> ReadOnlyTxn.run(request, metered(view), member.header(view.revision()));
         return withMemory(reservation, bytes, () -> CompletableFuture.supplyAsync(reading, executor));
     }
 
     /** Reserves the memory before proposing, because this member must hold the response when it applies the entry. */
     private static <T extends Message> CompletionStage<T> withMemory(
             MemoryReservation reservation, long bytes, Supplier<CompletionStage<T>> operation) {
-        if (bytes > 0) {
+        if (bytes > ResponseMemoryBudget.UNCOUNTED_BYTES) {
             reservation.acquire(bytes);
         }
         CompletionStage<T> response;
@@ -304,24 +322,6 @@ public final class KvOperations {
         return request.getPhysical()
                 ? applied.thenCompose(response -> removal.join().thenApply(removed -> response))
                 : applied;
-    }
-
-    /** Adapts a view for read-only transactions. */
-    private record ViewReader(ReadView view) implements RangeSource {
-        @Override
-        public long revision() {
-            return view.revision();
-        }
-
-        @Override
-        public long compactRevision() {
-            return view.lastCompaction();
-        }
-
-        @Override
-        public RangeResult range(RangeQuery query) {
-            return view.range(query);
-        }
     }
 
     /** Returns etcd's error behind a failed stage; empty if the failure is of another kind. */

@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.operations;
 
 import dev.pharos.kvstore.apply.AppliedResult;
+import dev.pharos.kvstore.apply.ApplyCost;
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Authorizer;
@@ -11,6 +12,7 @@ import dev.pharos.kvstore.proposal.LinearizableReads;
 import dev.pharos.kvstore.proposal.Proposer;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.raft.node.RaftNode;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import java.util.function.Supplier;
 
@@ -24,7 +26,8 @@ public record MemberContext(
         Proposer proposer,
         LinearizableReads reads,
         Supplier<ReplicatedState> state,
-        OperationListener listener) {
+        OperationListener listener,
+        ClusterLimits limits) {
 
     public ReplicatedState applied() {
         return state.get();
@@ -50,6 +53,15 @@ public record MemberContext(
     /** Returns the writes that the member makes by itself. Those of clients go through the {@link WriteGate}. */
     public MemberWrites ownWrites() {
         return new MemberWrites(proposer, listener);
+    }
+
+    /** Returns what a command would cost now, or rejects the command if it exceeds the limits. */
+    ApplyCost checkCost(InternalRaftRequestOrBuilder command) {
+        return ApplyCost.check(
+                command,
+                limits.current().perCommand(),
+                store().view().index(),
+                applied().leases());
     }
 
     public RaftStatus status() {

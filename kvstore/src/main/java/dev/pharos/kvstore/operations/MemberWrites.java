@@ -12,6 +12,7 @@ import dev.pharos.kvstore.proposal.Proposer;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
+import dev.pharos.wire.proto.etcdserverpb.ApplyLimits;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.CompactionResponse;
@@ -28,6 +29,7 @@ import dev.pharos.wire.proto.membershippb.ClusterMemberAttrSetRequest;
 import dev.pharos.wire.proto.membershippb.ClusterVersionSetRequest;
 import dev.pharos.wire.proto.membershippb.DowngradeInfoSetRequest;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -66,8 +68,10 @@ public final class MemberWrites implements LeaseProposals {
     }
 
     /** Expires the keys of the v2 API up to a time. */
-    CompletableFuture<?> expireV2Keys(long cutoff) {
-        return proposeV2(Request.newBuilder().setMethod("SYNC").setTime(cutoff));
+    CompletableFuture<?> expireV2Keys(long cutoff, Optional<ApplyLimits> limits) {
+        Request.Builder request = Request.newBuilder().setMethod("SYNC").setTime(cutoff);
+        limits.ifPresent(request::setLimits);
+        return proposeV2(request);
     }
 
     /** Compacts the history automatically. */

@@ -7,17 +7,14 @@ import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.Content;
 import dev.pharos.kvstore.model.RangeQuery.Filter;
 import dev.pharos.kvstore.model.RangeQuery.Sort;
-import dev.pharos.kvstore.model.RangeQuery.SortOrder;
 import dev.pharos.kvstore.model.RangeQuery.SortTarget;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.RangeReader.RangeSize;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.validation.RangeQueryMapper;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
-import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.value.KeyRange;
@@ -25,25 +22,16 @@ import java.util.List;
 
 /** Estimates the memory of a read from the index, before anything is read. */
 public final class ReadCost {
-    /** The row until it is written, and the new index nodes, for a key of usual length. */
-    private static final long BYTES_PER_DELETE = 112;
 
     private static final long DEFAULT_KEY_BYTES = 48;
 
     /** The objects that describe a pair while a response is built, besides its bytes. */
     private static final long BYTES_PER_PAIR = 200;
 
-    /** Visiting this many keys of the index takes less than a millisecond. */
-    private static final long MAX_QUICK_KEYS = 10_000;
-
     private ReadCost() {}
 
     public static boolean isNewest(RangeQuery query, ReadView view) {
         return query.revision() <= 0 || query.revision() == view.revision();
-    }
-
-    public static boolean inKeyOrder(RangeQuery query) {
-        return query.sort().target() == SortTarget.KEY && query.sort().order() != SortOrder.DESCEND;
     }
 
     /** Returns whether the index alone can serve the query. */
@@ -79,7 +67,7 @@ public final class ReadCost {
         }
         long count = view.count(query.range());
         long max = query.limit() > 0 ? Math.min(query.limit(), count) : count;
-        boolean isPrefixOfRange = max == count || (query.filter().isNone() && inKeyOrder(query));
+        boolean isPrefixOfRange = max == count || (query.filter().isNone() && query.isInKeyOrder());
         if (isPrefixOfRange && readsValues(query)) {
             return view.pairBytes(query.range(), max) + max * BYTES_PER_PAIR;
         }
@@ -89,45 +77,6 @@ public final class ReadCost {
     /** A future revision is not treated as past, because it may exist by the time a write is applied. */
     private static boolean isPast(RangeQuery query, ReadView view) {
         return query.revision() > 0 && query.revision() < view.revision();
-    }
-
-    /** Returns whether a transaction visits few enough keys to be estimated, and read, on an event loop. */
-    static boolean isQuick(TxnRequest txn, ReadView view) {
-        return visit(txn, view, MAX_QUICK_KEYS) >= 0;
-    }
-
-    /** Returns how many of the allowed visits are left; negative if there are too few. */
-    private static long visit(TxnRequest txn, ReadView view, long allowed) {
-        long left = allowed;
-        for (Compare compare : txn.getCompareList()) {
-            left = visit(compare.getKey(), compare.getRangeEnd(), view, left);
-        }
-        for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
-            for (RequestOp operation : branch) {
-                RangeRequest range = operation.getRequestRange();
-                if (operation.hasRequestTxn()) {
-                    left = visit(operation.getRequestTxn(), view, left);
-                } else if (range.getRevision() > 0) {
-                    // Old values are on the disk, and the newest revision may be an old one by the time of the read.
-                    return -1;
-                } else if (!range.getCountOnly()) {
-                    left = visit(range.getKey(), range.getRangeEnd(), view, left);
-                }
-            }
-        }
-        return left;
-    }
-
-    private static long visit(ByteString key, ByteString end, ReadView view, long allowed) {
-        if (end.isEmpty()) {
-            return allowed;
-        }
-        long left = allowed;
-        IndexCursor entry = view.cursor(KeyRange.from(key, end));
-        while (left >= 0 && entry.nextLive()) {
-            left--;
-        }
-        return left;
     }
 
     private static boolean readsValues(RangeQuery query) {
@@ -153,7 +102,7 @@ public final class ReadCost {
         RangeQuery unsorted =
                 query.withSort(Sort.BY_KEY).withContent(readsValues(query) ? Content.PAIRS : query.content());
         try {
-            boolean isExact = inKeyOrder(query) || query.limit() <= 0;
+            boolean isExact = query.isInKeyOrder() || query.limit() <= 0;
             RangeQuery all = unsorted.withLimit(0).withFilter(Filter.NONE);
             RangeSize size = view.size(isExact ? unsorted : all);
             long objects = (query.limit() > 0 ? Math.min(query.limit(), size.count()) : size.count()) * BYTES_PER_PAIR;
@@ -163,7 +112,11 @@ public final class ReadCost {
             long unchanged = view.size(all.at(0).withFilter(new Filter(0, query.revision(), 0, 0)))
                     .pairBytes();
             return size.pairBytes() - unchanged + bytes(query.at(0), view) + objects;
-        } catch (RequestRejectedException compacted) {
+        } catch (RequestRejectedException rejected) {
+            if (rejected.error() != EtcdError.COMPACTED) {
+                throw rejected;
+            }
+
             // The read reports it.
             return 0;
         }
@@ -178,7 +131,7 @@ public final class ReadCost {
         long bytes = 0;
         for (RequestOp operation : branch) {
             bytes += switch (operation.getRequestCase()) {
-                case REQUEST_RANGE -> bytes(RangeQueryMapper.of(operation.getRequestRange()), view);
+                case REQUEST_RANGE -> bytesInTxn(RangeQueryMapper.of(operation.getRequestRange()), view);
                 case REQUEST_TXN -> bytes(operation.getRequestTxn(), view);
                 case REQUEST_DELETE_RANGE -> bytes(operation.getRequestDeleteRange(), view);
                 case REQUEST_PUT -> bytes(operation.getRequestPut(), view);
@@ -186,6 +139,16 @@ public final class ReadCost {
             };
         }
         return bytes;
+    }
+
+    /** A count needs no memory. But a metered view must reject a long one now, before the transaction is applied. */
+    private static long bytesInTxn(RangeQuery query, ReadView view) {
+        if (query.content() == Content.COUNT_ONLY
+                && isPast(query, view)
+                && query.revision() >= view.compactRevision()) {
+            view.range(query);
+        }
+        return bytes(query, view);
     }
 
     /** Returns the memory of the previous pair, if the put returns it. */
@@ -199,19 +162,11 @@ public final class ReadCost {
                 EtcdError.REQUEST_TOO_LARGE,
                 "the request needs " + bytes + " bytes of memory, but the limit is " + limit
                         + ". Read the range in key order and in pages: set a limit, start each page after the"
-                        + " last key of the previous one, and use the revision in the header of the first page."
-                        + " Delete a large range in several requests.");
+                        + " last key of the previous one, and use the revision in the header of the first page.");
     }
 
-    /**
-     * Returns the memory of a delete until it is written: a tombstone for each key, and the previous pairs if
-     * requested.
-     */
+    /** Returns the memory of the previous pairs, if the delete returns them. */
     static long bytes(DeleteRangeRequest request, ReadView view) {
-        KeyRange range = KeyRange.from(request.getKey(), request.getRangeEnd());
-        long count = range.isSingle() ? 1 : view.count(range);
-        long keyBytes = range.isSingle() ? range.key().length() : view.keyBytes(range);
-        long longKeyBytes = Math.max(0, keyBytes - count * DEFAULT_KEY_BYTES);
-        return count * BYTES_PER_DELETE + 2 * longKeyBytes + (request.getPrevKv() ? bytes(range, view) : 0);
+        return request.getPrevKv() ? bytes(KeyRange.from(request.getKey(), request.getRangeEnd()), view) : 0;
     }
 }

@@ -138,11 +138,14 @@ public final class V2Operations {
         }
         long cutoff = store().nextCutoff(now);
         isExpiring = true;
-        whenDone(member.ownWrites().expireV2Keys(cutoff), (applied, failure) -> {
-            isExpiring = false;
-            if (failure == null && cutoff < now) {
-                timer.execute(this::expireDueNodes);
-            }
-        });
+        whenDone(
+                member.ownWrites()
+                        .expireV2Keys(cutoff, member.limits().current().forEntries()),
+                (applied, failure) -> {
+                    isExpiring = false;
+                    if (failure == null && cutoff < now) {
+                        timer.execute(this::expireDueNodes);
+                    }
+                });
     }
 }

@@ -3,17 +3,23 @@ package dev.pharos.kvstore.operations;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import dev.pharos.kvstore.apply.AppliedResult;
+import dev.pharos.kvstore.apply.ApplyCost;
 import dev.pharos.kvstore.auth.Principal;
+import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.quota.RequestedChanges;
 import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.kvstore.v2store.V2Event;
 import dev.pharos.raft.model.MembershipChange;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.EmptyResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.Request;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -31,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>reports the write to its listener, which keeps the audit log and the usage of the tenants;
  *   <li>requires that the user still exists;
  *   <li>rejects changes of the read-only copies of other sites ({@link CopyGuard});
+ *   <li>rejects a command that is too expensive to apply ({@link ApplyCost});
  *   <li>applies the quotas of the tenant and of the prefixes ({@link TenantQuotas});
+ *   <li>lets expensive commands take turns ({@link ApplyQueue});
  *   <li>checks that the store and the memory for keys have room ({@link QuotaEnforcer});
  *   <li>proposes the command under the user's name, so that each member checks the permissions when it applies it.
  * </ol>
@@ -40,10 +48,23 @@ import org.jspecify.annotations.Nullable;
  * use the proposer.
  */
 public final class WriteGate {
+    /** How long a write may wait at the gate. Clients usually give up after five seconds. */
+    static final Duration MAX_WAIT = Duration.ofSeconds(4);
+
+    /** Commands below both of these values, such as those of a lock, never wait for others. */
+    private static final double MAX_TRIVIAL_FRACTION = 1.0 / 4096;
+
+    private static final long MAX_TRIVIAL_CHANGED_BYTES = 768;
+
     private final MemberContext member;
     private final TenantQuotas quotas;
     private final QuotaEnforcer space;
     private final Listener listener;
+
+    /** There are two queues, so that ordinary transactions do not wait behind the expensive ones of their tenant. */
+    private final ApplyQueue ordinary;
+
+    private final ApplyQueue expensive;
 
     /** Records writes, including those that the gate rejects. Called on any thread; must not block. */
     @FunctionalInterface
@@ -57,7 +78,14 @@ public final class WriteGate {
         BiConsumer<@Nullable Object, @Nullable Throwable> onWrite(Principal principal, MessageOrBuilder request);
     }
 
-    public WriteGate(MemberContext member, TenantQuotas quotas, QuotaEnforcer space, Listener listener) {
+    public WriteGate(
+            MemberContext member,
+            TenantQuotas quotas,
+            QuotaEnforcer space,
+            Listener listener,
+            ScheduledExecutorService timer) {
+        this.ordinary = new ApplyQueue(timer, MAX_WAIT);
+        this.expensive = new ApplyQueue(timer, MAX_WAIT);
         this.member = member;
         this.quotas = quotas;
         this.space = space;
@@ -73,14 +101,44 @@ public final class WriteGate {
     <T> CompletionStage<T> propose(
             Principal principal, InternalRaftRequest.Builder command, Function<AppliedResult, T> toResponse) {
         Supplier<CompletionStage<T>> proposal = () -> member.proposer()
-                .proposeAs(() -> principal.caller().identify(member.auth()), command)
+                .proposeAs(() -> principal.caller().identify(member.auth()), withLimits(command))
                 .thenApply(toResponse);
         return record(principal, command, () -> {
             member.authorizer(principal.caller()).requireExistingUser();
             RequestedChanges changes = RequestedChanges.of(command);
             CopyGuard.check(member, principal.caller(), command, changes);
-            return quotas.admit(principal.tenant(), changes, () -> space.admit(principal.tenant(), command, proposal));
+            requireReceivable(changes.requestBytes());
+            ApplyCost cost = member.checkCost(command);
+            Tenant tenant = principal.tenant();
+            return quotas.admit(
+                    tenant, changes, () -> inTurn(tenant, cost, () -> space.admit(tenant, command, proposal)));
         });
+    }
+
+    /** A member that cannot receive an entry would never get past it. */
+    private void requireReceivable(long requestBytes) {
+        long limit = member.limits().smallest().entryBytes();
+        if (requestBytes > limit) {
+            throw new RequestRejectedException(
+                    EtcdError.REQUEST_TOO_LARGE,
+                    "another member can receive at most " + limit
+                            + " bytes; use the same --max-request-bytes on all members");
+        }
+    }
+
+    private <T> CompletionStage<T> inTurn(Tenant tenant, ApplyCost cost, Supplier<CompletionStage<T>> proposal) {
+        double fraction = Math.max(cost.fractionOfLimits(), cost.readsHistory() ? ApplyQueue.WINDOW : 0);
+        if (fraction <= MAX_TRIVIAL_FRACTION && cost.changedBytes() <= MAX_TRIVIAL_CHANGED_BYTES) {
+            return proposal.get();
+        }
+        return (fraction < ApplyQueue.WINDOW / 16 ? ordinary : expensive).submit(tenant, fraction, proposal);
+    }
+
+    private InternalRaftRequest.Builder withLimits(InternalRaftRequest.Builder command) {
+        if (ApplyCost.canGrow(command)) {
+            member.limits().current().forEntries().ifPresent(command::setLimits);
+        }
+        return command;
     }
 
     /**
@@ -89,6 +147,7 @@ public final class WriteGate {
      * @param needsSpace whether the write may add to the v2 store
      */
     CompletionStage<V2Event> proposeV2(Principal principal, Request.Builder request, boolean needsSpace) {
+        requireReceivable(request.build().getSerializedSize());
         long bytes = needsSpace
                 ? (long) request.getPathBytes().size() + request.getValBytes().size()
                 : 0;

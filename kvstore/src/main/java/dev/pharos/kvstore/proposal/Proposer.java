@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.proposal;
 
+import com.google.protobuf.CodedOutputStream;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.CommandKind;
 import dev.pharos.kvstore.auth.AuthInfo;
@@ -107,7 +108,14 @@ public final class Proposer {
     public CompletableFuture<AppliedResult> proposeAs(Supplier<AuthInfo> caller, InternalRaftRequest.Builder request) {
         AuthInfo user = caller.get();
         long id = ids.nextId();
-        return new UserCommand(caller, user, CommandKind.of(request), encode(request, id, user)).submit(id);
+        byte[] bytes = encode(request, id, user);
+        // The size limit must accept the same requests as that of etcd, whose entries have no limits.
+        int limitBytes = request.hasLimits()
+                ? CodedOutputStream.computeMessageSize(InternalRaftRequest.LIMITS_FIELD_NUMBER, request.getLimits())
+                : 0;
+        return bytes.length - limitBytes > limits.maxRequestBytes()
+                ? rejected(EtcdError.REQUEST_TOO_LARGE)
+                : new UserCommand(caller, user, CommandKind.of(request), bytes).submit(id);
     }
 
     /**
@@ -171,13 +179,14 @@ public final class Proposer {
      */
     public CompletableFuture<AppliedResult> proposeRaw(LongFunction<byte[]> command) {
         long id = ids.nextId();
-        return propose(id, command.apply(id), CommandKind.OTHER, ANY_TERM);
+        byte[] bytes = command.apply(id);
+        return bytes.length > limits.maxRequestBytes()
+                ? rejected(EtcdError.REQUEST_TOO_LARGE)
+                : propose(id, bytes, CommandKind.OTHER, ANY_TERM);
     }
 
     private CompletableFuture<AppliedResult> propose(long id, byte[] bytes, CommandKind kind, long term) {
-        if (bytes.length > limits.maxRequestBytes()) {
-            return rejected(EtcdError.REQUEST_TOO_LARGE);
-        }
+
         long cost = bytes.length + OVERHEAD_BYTES;
         if (pendingBytes.addAndGet(cost) > limits.maxPendingBytes()) {
             pendingBytes.addAndGet(-cost);

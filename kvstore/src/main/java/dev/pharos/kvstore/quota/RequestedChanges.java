@@ -103,6 +103,11 @@ public final class RequestedChanges implements Rpc.Footprint {
 
     /** Returns the request's size in excess of {@link #FREE_BYTES}. Long conditions fill the log, too. */
     long excessBytes() {
-        return request == null ? 0 : Math.max(0, request.getSerializedSize() - FREE_BYTES);
+        return Math.max(0, requestBytes() - FREE_BYTES);
+    }
+
+    /** Returns the size of the client's request; 0 for the commands of administrators. */
+    public long requestBytes() {
+        return request == null ? 0 : request.getSerializedSize();
     }
 }

@@ -156,17 +156,20 @@ final class StagedTree {
     /**
      * Passes the nodes that expire up to a time to a function that removes them, the earliest first. Scans.
      *
+     * @param maxBytes the size of the paths and values after which no further node is removed
      * @return the last result of the function
      */
-    Optional<V2Event> expire(long cutoff, Function<V2Node, Optional<V2Event>> remove) {
+    Optional<V2Event> expire(long cutoff, long maxBytes, Function<V2Node, Optional<V2Event>> remove) {
         Optional<V2Event> last = Optional.empty();
+        long bytes = 0;
         try (BackendCursor row = rows.scan(ColumnFamily.V2)) {
             boolean isOnRow = row.seek(V2Rows.expirationKey(firstExpiration));
-            for (; isOnRow && V2Rows.timeOfExpiration(row.key()) <= cutoff; isOnRow = row.next()) {
+            for (; isOnRow && bytes < maxBytes && V2Rows.timeOfExpiration(row.key()) <= cutoff; isOnRow = row.next()) {
                 byte[] key = row.key();
                 V2Node node = find(V2Rows.pathOfExpiration(key));
                 if (node != null && node.expiration() == V2Rows.timeOfExpiration(key)) {
                     last = remove.apply(node);
+                    bytes += (long) key.length + node.value().size();
                 } else {
                     stageRemoval(key);
                 }

@@ -67,7 +67,7 @@ final class V2Command {
      *
      * @return the last change
      */
-    Optional<V2Event> execute(Action action, Consumer<V2Event> changes) {
+    Optional<V2Event> execute(Action action, long maxExpiredBytes, Consumer<V2Event> changes) {
         Function<V2Event, Optional<V2Event>> report = event -> {
             changes.accept(event);
             return Optional.of(event);
@@ -79,7 +79,7 @@ final class V2Command {
             case COMPARE_AND_SWAP -> report.apply(replace(action, compare(requireWritable(path))));
             case DELETE -> report.apply(delete());
             case COMPARE_AND_DELETE -> report.apply(remove(action, compare(path)));
-            case EXPIRE -> tree.expire(request.getTime(), node -> report.apply(remove(action, node)));
+            case EXPIRE -> tree.expire(request.getTime(), maxExpiredBytes, node -> report.apply(remove(action, node)));
         };
     }
 

@@ -146,21 +146,27 @@ public final class V2Store {
     /**
      * Applies a log entry. Apply thread only.
      *
+     * @param maxExpiredBytes the size of the expired nodes at which an expiry leaves the rest to the next entry
      * @return the last change; empty if there was none
      * @throws V2Exception if the request is rejected
      */
-    public Optional<V2Event> apply(Request request) {
+    public Optional<V2Event> apply(Request request, long maxExpiredBytes) {
         return V2Command.actionOf(request).flatMap(action -> {
             // Watchers don't see refreshes. etcd ignores the parameter in the other requests.
             boolean isSilent = request.getRefresh() && action != Action.CREATE && !action.isRemoval();
             try {
                 return new V2Command(tree, request, counter.index(), now())
-                        .execute(action, event -> record(event, isSilent));
+                        .execute(action, maxExpiredBytes, event -> record(event, isSilent));
             } catch (V2Exception rejected) {
                 statistics.writes().countFailure(action);
                 throw rejected;
             }
         });
+    }
+
+    /** Returns whether the expiry that was just applied has left nodes that are due. Apply thread only. */
+    public boolean hasPostponedExpiry(Request expiry) {
+        return tree.firstExpiration() <= expiry.getTime();
     }
 
     private void record(V2Event event, boolean isSilent) {

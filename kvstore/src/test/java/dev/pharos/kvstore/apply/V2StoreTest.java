@@ -190,7 +190,7 @@ class V2StoreTest {
                         request("PUT", "/d" + i).setPrevExist(true).setExpiration(TIME + i)))
                 .toList());
 
-        store().apply(sync(TIME + 200).build());
+        store().apply(sync(TIME + 200).build(), Long.MAX_VALUE);
 
         assertThat(machine.store().stagedBytes()).isLessThan(1 << 20);
         machine.begin();
@@ -234,7 +234,7 @@ class V2StoreTest {
         V2Path key = V2Path.KEYS.resolve("key");
         apply(request("PUT", "/key").setVal("first"), request("PUT", "/key").setVal("second"));
 
-        store().apply(request("PUT", "/key").setVal("third").build());
+        store().apply(request("PUT", "/key").setVal("third").build(), Long.MAX_VALUE);
 
         assertThat(store().get(key).node().value().toStringUtf8()).isEqualTo("second");
         machine.begin();

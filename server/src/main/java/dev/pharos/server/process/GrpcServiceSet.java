@@ -117,8 +117,8 @@ public final class GrpcServiceSet implements AutoCloseable {
         ServerOptions options = componentOptions.options();
 
         this.quota = createQuotaEnforcer(member, componentOptions);
-        this.gate =
-                new WriteGate(member, context.quotas(), quota, new WriteRecorder(member, auditLog, context.traffic()));
+        this.gate = new WriteGate(
+                member, context.quotas(), quota, new WriteRecorder(member, auditLog, context.traffic()), pools.timer());
         this.kv = createKv(member, gate, context);
         int maxRequestBytes = options.service().limits().maxRequestBytes();
         RangeCallHandler ranges = new RangeCallHandler(kv, pools.readers(), maxRequestBytes);
@@ -157,7 +157,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 leaseService.bindService(),
                 new ClusterService(cluster).bindService(),
                 new MaintenanceService(maintenance, downgrades, snapshots).bindService(),
-                createAuthService(member, gate, context).bindService(),
+                new AuthService(new AuthOperations(member, gate), context.authenticator()).bindService(),
                 new LockService(localClient).bindService(),
                 new ElectionService(localClient).bindService(),
                 new TurnService(localClient).bindService(),
@@ -175,11 +175,6 @@ public final class GrpcServiceSet implements AutoCloseable {
                 storage.quotaBytes().orElse(0),
                 options.memory().keyBytes(),
                 storage.compaction().autoMaintenance());
-    }
-
-    private static AuthService createAuthService(MemberContext member, WriteGate gate, ServiceContext context) {
-        long maxBytes = context.componentOptions().memory().userBytes();
-        return new AuthService(new AuthOperations(member, gate, maxBytes), context.authenticator());
     }
 
     private PeerApiRouter createPeerApi(

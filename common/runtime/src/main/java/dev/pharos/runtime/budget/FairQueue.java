@@ -29,8 +29,11 @@ public final class FairQueue<K, T> {
         return own.size() > limit ? Optional.of(own.removeLast()) : Optional.empty();
     }
 
-    public void remove(K owner, T item) {
+    /** Removes an item, and returns whether it was in the queue. */
+    public boolean remove(K owner, T item) {
+        int before = size(owner);
         queues.computeIfPresent(owner, (same, own) -> own.remove(item) && own.isEmpty() ? null : own);
+        return size(owner) < before;
     }
 
     int size(K owner) {

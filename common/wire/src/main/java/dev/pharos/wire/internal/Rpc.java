@@ -276,7 +276,7 @@ public enum Rpc {
         return effect == READ && has(WAITS);
     }
 
-    /** Returns whether a request of this method enters the Raft log. As in etcd, nested transactions always do. */
+    /** Returns whether a request of this method enters the Raft log.  */
     public boolean writes(Object request) {
         if (this == TXN) {
             TxnRequest txn = (TxnRequest) request;
@@ -287,7 +287,7 @@ public enum Rpc {
 
     private static boolean onlyRanges(List<RequestOp> branch) {
         for (RequestOp operation : branch) {
-            if (!operation.hasRequestRange()) {
+            if (operation.hasRequestTxn() ? TXN.writes(operation.getRequestTxn()) : !operation.hasRequestRange()) {
                 return false;
             }
         }

@@ -78,7 +78,7 @@ public final class RangeCallHandler {
         Optional<EncodedMessage> built = Optional.empty();
         if (query.range().isSingle() || ReadCost.isLookup(query, view)) {
             built = Optional.of(new RangeResponseMessage(header, view.range(query)));
-        } else if (ReadCost.inKeyOrder(query) && ReadCost.isNewest(query, view)) {
+        } else if (query.isInKeyOrder() && ReadCost.isNewest(query, view)) {
             built = readInline(query, view, header);
         }
         if (built.isPresent() && tryHold(built.get().sizeBytes(), reservation)) {
@@ -119,7 +119,7 @@ public final class RangeCallHandler {
         if (query.content() == Content.COUNT_ONLY) {
             return new RangeResponseMessage(header, view.range(query));
         }
-        if (ReadCost.inKeyOrder(query)) {
+        if (query.isInKeyOrder()) {
             return readWhileSending(query);
         }
         // A sorted range is in memory as a whole before it is sent.
@@ -157,7 +157,7 @@ public final class RangeCallHandler {
             return;
         }
         RangeQuery query = RangeQueryMapper.of(request);
-        if (!ReadCost.inKeyOrder(query)) {
+        if (!query.isInKeyOrder()) {
             // Sorting needs the whole range in memory, so sending it in chunks saves nothing.
             GrpcResponder.send(call, () -> respondWhole(request, call).thenApply(RangeStreamCall::asSingleChunk));
             return;

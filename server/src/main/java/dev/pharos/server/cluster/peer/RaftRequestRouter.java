@@ -104,6 +104,10 @@ final class RaftRequestRouter implements RequestHandler {
             return exchange.respondAndIgnoreBody(CompleteHttpResponse.error(412, "to field mismatch"));
         }
         peer.get().setLacksV2(PeerRequestHeaders.lacksV2(exchange.head()));
+        context.listener()
+                .limitsAnnounced(
+                        receiver, exchange.head().header(LocalMember.LIMITS).orElse(""));
+
         // Accept the stream first, so that it exists when the peer sees the response.
         ExchangeListener stream = peer.get().accept(type, exchange);
         exchange.startResponse(200, Map.of());

@@ -5,6 +5,7 @@ import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions;
 import dev.pharos.kvstore.lease.LeaseStore.LeaseOptions.Checkpoints;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreOptions;
+import dev.pharos.kvstore.operations.ClusterLimits;
 import dev.pharos.kvstore.proposal.Proposer;
 import dev.pharos.kvstore.watch.WatchHubOptions;
 import dev.pharos.server.config.CompactionOptions;
@@ -50,6 +51,17 @@ public record ComponentOptions(ServerOptions options, MemberMemoryPlan memory, F
                 .withRevisionBytes(memory.revisionBytes())
                 .withFragmentBytes(maxMessageBytes())
                 .withProgressInterval(options.service().watchProgressInterval());
+    }
+
+    /** The limits that this member announces to the other members. */
+    public ClusterLimits.MemberLimits limits() {
+        return new ClusterLimits.MemberLimits(
+                options.storage().quotaBytes().orElse(Long.MAX_VALUE),
+                memory.keyBytes(),
+                memory.userBytes(),
+                memory.maxPeerMessageBytes() - MESSAGE_OVERHEAD_BYTES / 2,
+                memory.commandReadBytes(),
+                memory.commandChangedBytes());
     }
 
     public Proposer.Limits proposals() {

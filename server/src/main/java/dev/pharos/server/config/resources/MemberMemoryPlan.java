@@ -86,8 +86,8 @@ public final class MemberMemoryPlan {
                 + store.v2CacheBytes();
         require(state + MIN_POOL_BYTES <= budget.capacityBytes(), "the state limits must leave memory for clients");
         require(
-                new FairBudget(heapShareOfCalls()).maxChargeBytes() < store.txnReadBytes(),
-                "a response that was admitted must not be dropped when its transaction is applied");
+                commandChangedBytes() <= heapBytes - budget.capacityBytes(),
+                "the changes of one command must fit into the heap beside the budget");
         require(
                 raftFlow().maxApplyingBytes() <= raftFlow().maxUnappliedBytes(),
                 "a follower must accept the entries that it can apply at once");
@@ -125,9 +125,19 @@ public final class MemberMemoryPlan {
         return heapBytes / 4;
     }
 
-    /** Old indexes let clients read long ranges in pages. A transaction may read more than any admitted estimate. */
+    /** Old indexes let clients read long ranges in pages.  */
     StoreOptions.Memory store() {
-        return new StoreOptions.Memory(heapBytes / 16, heapBytes / 32, heapBytes / 3);
+        return new StoreOptions.Memory(heapBytes / 16, heapBytes / 32, commandReadBytes());
+    }
+
+    /** What one request may read. The upper bound keeps the time short, however large the heap is. */
+    long commandReadBytes() {
+        return Math.min(heapBytes / 3, 256 * MIB);
+    }
+
+    /** What one command may delete or rewrite, all of which stays in memory until the command is applied. */
+    long commandChangedBytes() {
+        return Math.min(heapBytes / 8, 64 * MIB);
     }
 
     /** The newest events serve watchers that are slightly behind without reading from disk. */
@@ -216,18 +226,18 @@ public final class MemberMemoryPlan {
                 budget.share("incomplete-requests", Math.max(heapBytes / 6, 2 * maxMessageBytes)), onRejection);
     }
 
-    /**
-     * Incomplete messages of other members; enough for two of the largest. A Raft message contains a request that
-     * another member has accepted, under a size limit that is unknown here, so the message limit depends on this
-     * member's memory.
-     */
+    /** Incomplete messages of other members; enough for two of the largest. */
     public ReceiveLimits peerMessages(LongConsumer onRejection) {
-        long affordable = Math.min(MAX_PEER_MESSAGE_BYTES, heapBytes / 8);
-        long largest = Math.max(Math.max(MIN_PEER_MESSAGE_BYTES, maxMessageBytes), affordable);
+        long largest = maxPeerMessageBytes();
         // Clients must not be able to cause the eviction of a Raft message, so this reduces their pool instead.
         FairBudget memory = new FairBudget(2 * largest);
         budget.measure("peer-messages", 2 * largest, memory::usedBytes);
         return new ReceiveLimits((int) largest, new ReceiveBudget(memory, onRejection));
+    }
+
+    long maxPeerMessageBytes() {
+        long affordable = Math.min(MAX_PEER_MESSAGE_BYTES, heapBytes / 8);
+        return Math.max(Math.max(MIN_PEER_MESSAGE_BYTES, maxMessageBytes), affordable);
     }
 
     /** Logins in progress, including logins that their clients have abandoned; enough for 10,000 from one address. */

@@ -1,5 +1,6 @@
 package dev.pharos.server.process.telemetry;
 
+import dev.pharos.kvstore.operations.ClusterLimits;
 import dev.pharos.server.cluster.peer.connection.PeerListener;
 import dev.pharos.server.cluster.peer.connection.PeerUrl;
 import dev.pharos.server.cluster.peer.connection.StreamType;
@@ -26,11 +27,14 @@ public final class PeerEventReporter implements PeerListener {
     private final NetworkMetrics metrics;
     private final ServerLog log;
     private final Runnable onRemoved;
+    private final ClusterLimits limits;
     private final Map<Long, NetworkMetrics.Peer> peers = new ConcurrentHashMap<>();
     private final Map<Long, LogThrottle> handshakeLogs = new ConcurrentHashMap<>();
 
     /** @param onRemoved called, possibly many times, when a peer says that this member was removed */
-    public PeerEventReporter(long self, NetworkMetrics metrics, ServerLog log, Runnable onRemoved) {
+    public PeerEventReporter(
+            long self, NetworkMetrics metrics, ServerLog log, Runnable onRemoved, ClusterLimits limits) {
+        this.limits = limits;
         this.self = self;
         this.metrics = metrics;
         this.log = log;
@@ -39,6 +43,11 @@ public final class PeerEventReporter implements PeerListener {
 
     private NetworkMetrics.Peer peer(long member) {
         return peers.computeIfAbsent(member, metrics::peer);
+    }
+
+    @Override
+    public void limitsAnnounced(long member, String announcement) {
+        limits.onAnnounced(member, announcement);
     }
 
     @Override

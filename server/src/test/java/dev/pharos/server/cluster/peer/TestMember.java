@@ -60,7 +60,7 @@ final class TestMember implements AutoCloseable {
                             options.limits().budget());
                 }),
                 loops);
-        LocalMember self = new LocalMember(id, cluster, List.of(url()), "3.6.6", "3.0.0");
+        LocalMember self = new LocalMember(id, cluster, List.of(url()), "3.6.6", "3.0.0", "");
         this.network = PeerNetwork.start(
                 self,
                 options,

@@ -11,6 +11,9 @@ public interface PeerListener {
 
     default void becameInactive(long member, String reason) {}
 
+    /** The member has connected and announced its limits; an empty string if it has announced none. */
+    default void limitsAnnounced(long member, String limits) {}
+
     /** A stream from the member is open. */
     default void streamOpened(long member, StreamType type) {}
 
