@@ -15,10 +15,6 @@ persistence:
 # The cluster already exists, so no pod may bootstrap a new cluster.
 clusterState: existing
 
-# Bitnami's chart does not compact by default.
-env:
-  PHAROS_AUTO_COMPACTION_RETENTION: null
-
 auth:
   existingSecretPasswordKey: etcd-root-password
 

@@ -52,8 +52,7 @@ resources:
 
 # Environment variables for the members. Every server flag can be set this way, and null removes a variable. A PHAROS_
 # variable overrides the ETCD_ variable with the same name.
-env:
-  PHAROS_AUTO_COMPACTION_RETENTION: 1h
+env: {}
 
 auth:
   # The name of a secret with the password of the user root. If set, a job creates that user and enables authentication.

@@ -24,7 +24,6 @@ import dev.pharos.server.cluster.leader.LeaderLossDetector;
 import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.cluster.peer.PeerNetwork;
 import dev.pharos.server.config.CompactionOptions;
-import dev.pharos.server.config.CompactionOptions.Retention;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.diagnostics.ClusterMonitor;
@@ -77,7 +76,8 @@ record ClientApiFactory(
                         context.pools().readers().of(Tenant.SERVER),
                         timeline::between,
                         accounts,
-                        metrics.disk().restorableUntil::set)
+                        metrics.disk().restorableUntil::set,
+                        services.historyUses()::onBackupRead)
                 .bindService());
         metrics.grpc()
                 .track(definitions.stream()
@@ -139,28 +139,25 @@ record ClientApiFactory(
     /** Starts monitoring and the maintenance of store and heap space. The member must have applied its log. */
     void startMaintenance(ClusterMonitor monitor) {
         CompactionOptions compaction = options().storage().compaction();
-        Optional<History> history = compaction.retention() instanceof Retention.SpaceBased retention
-                ? Optional.of(new History(
-                        retention.minimum(),
-                        () -> monitor.timeline()
-                                .revisionAt(System.currentTimeMillis()
-                                        - retention.minimum().toMillis())
-                                .orElse(0)))
-                : Optional.empty();
+        Optional<History> history = compaction
+                .minRetention()
+                .map(minimum ->
+                        new History(minimum, monitor.timeline()::revisionAgo, services.historyUses()::ofAllMembers));
         AutoMaintenance maintenance = new AutoMaintenance(member, services.quota(), history, System.nanoTime());
         memory().measure(member);
         long millis = HeapBudget.REBALANCE_INTERVAL.toMillis();
         ScheduledExecutorService timer = context.pools().timer();
         repeat(timer, memory().budget()::rebalance, millis, millis, TimeUnit.MILLISECONDS);
-        monitor.start(() -> {
+        Runnable everySecond = () -> {
             context.traffic().advance(System.nanoTime());
             context.quotas().recount();
-            services.quota().checkMemory();
+            services.quota().tick();
             if (compaction.autoMaintenance()) {
                 maintenance.check(System.nanoTime());
             }
             member.limits().save();
-        });
+        };
+        monitor.start(everySecond, () -> maintenance.shortenedBy(System.nanoTime()));
     }
 
     Diagnostics createDiagnostics(DataDir dataDir, MemberTls tls, StoreObservers observers) {

@@ -66,6 +66,7 @@ import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.config.resources.ConnectionLimits;
 import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.config.resources.WorkerPools;
+import dev.pharos.server.diagnostics.ClusterMonitor;
 import dev.pharos.server.diagnostics.Diagnostics;
 import dev.pharos.server.network.EventLoops;
 import dev.pharos.server.network.GrpcServerConfig;
@@ -476,8 +477,14 @@ public final class KvServer implements AutoCloseable {
             ClientApiFactory apis, PeerMembershipSync membership, PeerHashCollector peerHashes) {
         resources.register(new ShutdownLeaderTransfer(member, membership, componentOptions, log)::run);
         resources.register(CorruptionCheckScheduler.start(options, member, peerHashes, log));
-        AutoCompactionTask.start(options.storage().compaction().retention(), member, pools.timer(), log);
-        apis.startMaintenance(diagnostics.monitor());
+        ClusterMonitor monitor = diagnostics.monitor();
+        AutoCompactionTask.start(
+                options.storage().compaction().retention(),
+                monitor.timeline()::revisionAgo,
+                member,
+                monitor.executor(),
+                log);
+        apis.startMaintenance(monitor);
     }
 
     private void openClientEndpoints(

@@ -247,6 +247,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
         if (!batch.events().isEmpty()) {
             listeners.changes().published(batch);
         }
+        state.store().awaitIndexMemory();
     }
 
     /** A new member may run etcd, which would apply the entries that the other members rejected for their limits. */

@@ -21,6 +21,12 @@ public abstract sealed class KeyLookup permits KeyIndex, IndexEditor {
         return root == null ? 0 : root.live();
     }
 
+    /** Returns the size of all live pairs. */
+    public final long pairBytes() {
+        IndexNode root = root();
+        return root == null ? 0 : root.pairBytes();
+    }
+
     public final @Nullable IndexEntry get(Bytes key) {
         IndexNode root = root();
         if (root == null) {

@@ -1,6 +1,5 @@
 package dev.pharos.kvstore.mvcc;
 
-import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.IndexEntry;
 import dev.pharos.kvstore.model.Event.SubRevision;
@@ -92,8 +91,7 @@ final class DeadKeyQueue {
                     && !entry.isLive()
                     && entry.modifiedRevision() == dead.deleted().revision()
                     && entry.modifiedSub() == dead.deleted().sub()) {
-                stage.editor().remove(dead.key());
-                stage.batch().delete(ColumnFamily.CURRENT, dead.key().toByteArray());
+                stage.forget(dead.key());
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.mvcc;
 
+import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.mvcc.HistoryRow.BigEndian;
@@ -16,6 +17,11 @@ public record KeyBucketRow(Bytes key, Bytes value) {
 
     static long storageBytes(Kind kind, Bytes value) {
         return (long) (kind == Kind.PUT ? PUT_KEY_BYTES : DELETE_KEY_BYTES) + value.length() + ROW_OVERHEAD_BYTES;
+    }
+
+    /** Returns about how much the records of some puts take, given the size of their pairs in a response. */
+    static long storageBytesOfPuts(long count, long pairBytes) {
+        return pairBytes + count * (PUT_KEY_BYTES + ROW_OVERHEAD_BYTES - EncodedKeyValue.sizeInResponse(0));
     }
 
     public static Bytes key(Kind kind, SubRevision subRevision) {

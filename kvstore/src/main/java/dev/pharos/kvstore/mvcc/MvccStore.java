@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The multi-version key-value store (etcd: mvcc). {@link WriteTxn} changes it, {@link ReadView} reads it, and {@link
@@ -50,6 +51,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class MvccStore implements AutoCloseable, EventHistory {
     private static final int DROPPED_PER_BATCH = 10_000;
+    private static final long INDEX_ENTRY_BYTES = 16;
+    private static final long COMPACTOR_POLL_NANOS = 1_000_000;
 
     private final Backend backend;
     private final StoreSizeTracker sizeTracker;
@@ -63,7 +66,8 @@ public final class MvccStore implements AutoCloseable, EventHistory {
     private final StagedChanges stage;
     private volatile ReadView newest;
     private volatile long indexBytes;
-    private volatile double deletedKeyShare;
+    private volatile long deletedKeyBytes;
+    private volatile long liveBytes;
 
     /** Owned by the apply thread. */
     private boolean inTransaction;
@@ -324,12 +328,34 @@ public final class MvccStore implements AutoCloseable, EventHistory {
 
     private void measure(KeyIndex index) {
         indexBytes = index.heapBytes();
-        deletedKeyShare = (double) (index.entryCount() - index.liveCount()) / Math.max(1, index.entryCount());
+        deletedKeyBytes = Math.min(indexBytes, stage.deletedKeyBytes());
+        liveBytes = KeyBucketRow.storageBytesOfPuts(index.liveCount(), index.pairBytes());
     }
 
-    /** Returns the fraction of the index's keys that are deleted and only kept for their history. */
-    public double deletedKeyShare() {
-        return deletedKeyShare;
+    /**
+     * Waits for the compactor while compacted keys make the index exceed its memory. A member that catches up can apply
+     * entries faster than it removes their history. Apply thread only, after {@link #publish}.
+     */
+    public void awaitIndexMemory() {
+        while (indexBytes > memory.indexBytes() && (isCompacting() || hasDeadKeys()) && compactor.isRunning()) {
+            LockSupport.parkNanos(COMPACTOR_POLL_NANOS);
+            publish();
+        }
+    }
+
+    /** Returns about how much of the index a key uses if it shares no prefix with its neighbours. */
+    public static long indexBytesOf(int keyLength) {
+        return INDEX_ENTRY_BYTES + keyLength;
+    }
+
+    /** Returns about how much of {@link #indexBytes} a compaction can free. */
+    public long deletedKeyBytes() {
+        return deletedKeyBytes;
+    }
+
+    /** Returns about how much of {@link #usedBytes} a compaction can free. */
+    public long historyBytes() {
+        return Math.max(0, logicalBytes() - liveBytes);
     }
 
     /** Returns about how much heap the key index uses. */
@@ -413,18 +439,23 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         /**
          * Limits for the heap, in bytes.
          *
+         * @param indexBytes the size of the index above which applying waits for compactions
          * @param oldIndexBytes the limit for old indexes that clients read in pages; one is always kept
          * @param v2CacheBytes the cache of v2 keys
          * @param txnReadBytes the limit for what one request reads while it is applied
          */
-        public record Memory(long oldIndexBytes, long v2CacheBytes, long txnReadBytes) {}
+        public record Memory(long indexBytes, long oldIndexBytes, long v2CacheBytes, long txnReadBytes) {}
 
         public static StoreOptions defaults() {
             return new StoreOptions(1000, Duration.ZERO, 10);
         }
 
         public StoreOptions(int compactionBatch, Duration compactionPause, int rememberedHashes) {
-            this(compactionBatch, compactionPause, rememberedHashes, new Memory(64 << 20, 16 << 20, 256 << 20));
+            this(
+                    compactionBatch,
+                    compactionPause,
+                    rememberedHashes,
+                    new Memory(Long.MAX_VALUE, 64 << 20, 16 << 20, 256 << 20));
         }
 
         public StoreOptions {

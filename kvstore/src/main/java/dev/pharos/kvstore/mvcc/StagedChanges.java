@@ -4,6 +4,7 @@ import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backend.RowBatch;
 import dev.pharos.kvstore.backend.RowReader;
+import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.IndexEditor;
 import dev.pharos.kvstore.index.IndexEntry;
 import dev.pharos.kvstore.model.EncodedKeyValue;
@@ -13,6 +14,7 @@ import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.mvcc.MvccStore.StoreRevisions;
 import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,9 @@ final class StagedChanges {
 
     private int stagedRevisions;
 
+    /** The sum of {@link MvccStore#indexBytesOf} for the deleted keys in the index. */
+    private long deletedKeyBytes;
+
     StagedChanges(Backend backend, IndexEditor editor, StoreSizeTracker sizeTracker, StoreRevisions revisions) {
         this.rowReader = backend;
         this.batch = backend.newBatch();
@@ -47,6 +52,20 @@ final class StagedChanges {
         this.publishedRevision = revisions.revision();
         this.revision = revisions.revision();
         this.compactRevision = revisions.compactRevision();
+        for (IndexCursor keys = editor.cursor(KeyRange.all()); keys.next(); ) {
+            deletedKeyBytes += keys.isLive() ? 0 : MvccStore.indexBytesOf(keys.keyLength());
+        }
+    }
+
+    long deletedKeyBytes() {
+        return deletedKeyBytes;
+    }
+
+    /** Removes a deleted key whose history is compacted. */
+    void forget(Bytes key) {
+        editor.remove(key);
+        batch.delete(ColumnFamily.CURRENT, key.toByteArray());
+        deletedKeyBytes -= MvccStore.indexBytesOf(key.length());
     }
 
     RowBatch batch() {
@@ -87,6 +106,9 @@ final class StagedChanges {
     EncodedKeyValue put(SubRevision subRevision, Bytes key, Bytes value, long lease) {
         IndexEntry before = editor.get(key);
         IndexEntry living = before != null && before.isLive() ? before : null;
+        if (before != null && living == null) {
+            deletedKeyBytes -= MvccStore.indexBytesOf(key.length());
+        }
         long createRevision = living == null ? subRevision.revision() : living.createRevision();
         long version = living == null ? 1 : living.version() + 1;
         EncodedKeyValue kv =
@@ -103,6 +125,7 @@ final class StagedChanges {
         Bytes tombstone = EncodedKeyValue.tombstone(key).encoded();
         record(new Event(Kind.DELETE, subRevision.revision(), subRevision.sub(), shown, newest), tombstone);
         editor.put(IndexEntry.dead(key, subRevision.revision(), subRevision.sub()));
+        deletedKeyBytes += MvccStore.indexBytesOf(key.length());
     }
 
     private static SubRevision positionOf(@Nullable IndexEntry entry) {

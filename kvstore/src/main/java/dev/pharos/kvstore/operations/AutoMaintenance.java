@@ -5,23 +5,45 @@ import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
+import dev.pharos.wire.proto.pharospb.HistoryUse;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 
 /**
  * Does what an operator of etcd does when the quota or the memory runs short: compacts the oldest history, lowers
  * {@code dbSize}, and disarms this member's NOSPACE alarm once there is free space.
+ *
+ * <p>History gives way in stages as it fills the space (ADR 34): first what is older than an hour, then what no watch
+ * and no backup needs, then what only watches need, and finally what a backup needs. The minimum retention is always
+ * kept; {@link HistoryThrottle} slows the writers down instead.
  *
  * <p>Every member does this for itself, not only the leader: quotas and heaps may differ, and the leader may be etcd.
  * It proposes only commands that a client could send, so all members stay consistent. Not thread-safe.
  */
 public final class AutoMaintenance {
     private static final System.Logger LOG = System.getLogger(AutoMaintenance.class.getName());
+
+    /** About how long it takes from the end of the retention until the space is free. */
+    static final Duration REACTION_TIME = Duration.ofSeconds(3);
+
+    /** This much history is kept unless it would get in the way of writes. */
+    public static final Duration PREFERRED_RETENTION = Duration.ofHours(1);
+
+    // Values of SpaceUsage.historyFraction.
+    private static final double SHORTEN_ABOVE = 0.65;
+    private static final double OVERTAKE_WATCHES_ABOVE = HistoryThrottle.THROTTLE_ABOVE;
+    private static final double OVERTAKE_BACKUPS_ABOVE = 0.95;
+
+    private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     /** The remaining space is headroom for writes that are too recent to be compacted. */
     private static final double COMPACT_ABOVE = 0.7;
@@ -47,13 +69,21 @@ public final class AutoMaintenance {
     private long nextCompactionNanos;
     private long disarmNanos;
 
+    // Written by the thread that completes a step.
+    private volatile long nextWarningNanos;
+    private volatile String shortenedBy = "";
+
     /**
      * The limit on how much history may be compacted.
      *
      * @param minRetention the minimum time for which each revision is kept
-     * @param oldRevision returns the revision that was current that long ago, or 0 if it isn't known
+     * @param revisionAgo returns the revision that was current some time ago, or 0 if it isn't known
+     * @param uses asks the members how their clients use the history
      */
-    public record History(Duration minRetention, LongSupplier oldRevision) {}
+    public record History(
+            Duration minRetention,
+            ToLongFunction<Duration> revisionAgo,
+            Supplier<CompletionStage<List<HistoryUse>>> uses) {}
 
     /**
      * Creates the maintenance of a member.
@@ -65,6 +95,7 @@ public final class AutoMaintenance {
         this.quota = quota;
         this.history = history;
         this.nextCompactionNanos = nowNanos;
+        this.nextWarningNanos = nowNanos;
         this.disarmNanos = nowNanos + DISARM_AFTER_NANOS;
     }
 
@@ -72,7 +103,7 @@ public final class AutoMaintenance {
     public void check(long nowNanos) {
         MvccStore store = member.store();
         Optional<Alarm> alarm = findOwnAlarm();
-        if (alarm.isEmpty() || quota.usage() >= DISARM_BELOW) {
+        if (alarm.isEmpty() || quota.lastingUsage() >= DISARM_BELOW) {
             disarmNanos = nowNanos + DISARM_AFTER_NANOS;
         }
         if (quota.quotaBytes() > 0 && store.fileBytes() > COMPACT_ABOVE * quota.quotaBytes()) {
@@ -81,7 +112,11 @@ public final class AutoMaintenance {
         if (!proposal.isDone() || member.status().leader() == 0) {
             return;
         }
-        isLowOnSpace = quota.compactableUsage() > (isLowOnSpace ? COMPACT_DOWN_TO : COMPACT_ABOVE);
+        double threshold = isLowOnSpace ? COMPACT_DOWN_TO : COMPACT_ABOVE;
+        Optional<SpaceUsage> scarce = quota.usages().stream()
+                .filter(usage -> usage.hasHistory() && usage.fraction() > threshold)
+                .max(Comparator.comparingDouble(SpaceUsage::historyFraction));
+        isLowOnSpace = scarce.isPresent();
         if (nowNanos - disarmNanos >= 0) {
             start(
                     "disarming the NOSPACE alarm",
@@ -89,8 +124,8 @@ public final class AutoMaintenance {
         } else if ((isLowOnSpace || alarm.isPresent()) && store.hasDeadKeys()) {
             // Dead keys are freed when the next entry is applied, and clients may not be writing.
             start("freeing the memory of deleted keys", quota.propose(AlarmAction.GET, 0));
-        } else if (isLowOnSpace && !store.isCompacting() && nowNanos - nextCompactionNanos >= 0) {
-            history.ifPresent(limit -> compact(limit, nowNanos));
+        } else if (isLowOnSpace && !store.isCompacting()) {
+            history.ifPresent(limit -> compact(limit, scarce.orElseThrow(), nowNanos));
         }
     }
 
@@ -103,21 +138,65 @@ public final class AutoMaintenance {
                 .findAny();
     }
 
-    private void compact(History limit, long nowNanos) {
-        MvccStore store = member.store();
-        long from = Math.max(1, store.compactRevision());
-        long old = limit.oldRevision().getAsLong();
-        if (old <= from) {
+    private void compact(History limit, SpaceUsage usage, long nowNanos) {
+        boolean isUrgent = usage.fraction() > COMPACT_ABOVE && usage.historyFraction() > SHORTEN_ABOVE;
+        long allowed = limit.revisionAgo().applyAsLong(limit.minRetention());
+        long preferred = Math.min(allowed, limit.revisionAgo().applyAsLong(PREFERRED_RETENTION));
+        long from = Math.max(1, member.store().compactRevision());
+        double part = Math.max(1.0 / STEPS, usage.historyFraction() - SHORTEN_ABOVE);
+        long step = from + Math.max(1, (long) (part * (member.store().revision() - from)));
+        long target = Math.min(step, isUrgent ? allowed : preferred);
+        if (target <= from || (!isUrgent && nowNanos - nextCompactionNanos < 0)) {
             return;
         }
-        long revision = Math.min(old, from + Math.max(1, (store.revision() - from) / STEPS));
-        if (revision == old) {
-            nextCompactionNanos = nowNanos + limit.minRetention().toNanos() / STEPS;
+        if (target == preferred) {
+            nextCompactionNanos = nowNanos + PREFERRED_RETENTION.toNanos() / STEPS;
         }
-        LOG.log(
-                Level.INFO,
-                "compacting the history before revision " + revision + " to free space: " + quota.describeUsage());
-        start("compacting the history", member.ownWrites().compact(revision));
+        start("compacting the history", limit.uses().get().thenCompose(uses -> {
+            long revision = Math.min(target, oldestNeeded(uses, usage, from));
+            if (revision <= from) {
+                return CompletableFuture.completedFuture(null);
+            }
+            LOG.log(Level.INFO, "compacting the history before revision " + revision + " to free space: " + usage);
+            if (revision > preferred) {
+                reportShortening(uses, usage, nowNanos);
+            }
+            return member.ownWrites().compact(revision).thenRun(() -> {});
+        }));
+    }
+
+    /** Returns the oldest revision that is kept for a reader. A reader before {@code from} has lost its place already. */
+    private static long oldestNeeded(List<HistoryUse> uses, SpaceUsage usage, long from) {
+        double filled = usage.historyFraction();
+        return uses.stream()
+                .flatMapToLong(use -> LongStream.of(
+                        filled > OVERTAKE_WATCHES_ABOVE ? 0 : use.getWatchRevision(),
+                        filled > OVERTAKE_BACKUPS_ABOVE ? 0 : use.getBackupRevision()))
+                .filter(revision -> revision >= from)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private void reportShortening(List<HistoryUse> uses, SpaceUsage usage, long nowNanos) {
+        shortenedBy = uses.stream()
+                .max(Comparator.comparingDouble(HistoryUse::getHeaviestWriterShare))
+                .map(HistoryUse::getHeaviestWriter)
+                .filter(name -> !name.isEmpty())
+                .orElse("unknown");
+        if (nowNanos - nextWarningNanos >= 0) {
+            nextWarningNanos = nowNanos + WARNING_INTERVAL_NANOS;
+            LOG.log(
+                    Level.WARNING,
+                    "shortening the history to less than an hour, because " + usage + "; the heaviest writer is "
+                            + shortenedBy + ". To keep more history, limit that writer with a quota, or increase "
+                            + usage.space().setting);
+        }
+    }
+
+    /** Returns the heaviest writer when this member shortened the history within the last hour. Thread-safe. */
+    public Optional<String> shortenedBy(long nowNanos) {
+        return Optional.of(shortenedBy)
+                .filter(name -> !name.isEmpty() && nowNanos - nextWarningNanos < PREFERRED_RETENTION.toNanos());
     }
 
     private void start(String what, CompletionStage<?> step) {

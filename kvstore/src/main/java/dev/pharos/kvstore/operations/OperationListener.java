@@ -19,6 +19,9 @@ public interface OperationListener {
 
     default void readFailed(Read read, long nanos) {}
 
+    /** A write has to wait, because its writer fills the history faster than it can be compacted. */
+    default void writeDelayed() {}
+
     default void leaseRenewed() {}
 
     /** An expired lease was revoked. */

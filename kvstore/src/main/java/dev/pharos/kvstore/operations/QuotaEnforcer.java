@@ -1,12 +1,11 @@
 package dev.pharos.kvstore.operations;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.operations.SpaceReserve.Space;
+import dev.pharos.kvstore.mvcc.MvccStore;
+import dev.pharos.kvstore.operations.SpaceUsage.Space;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
@@ -15,82 +14,178 @@ import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.proto.pharospb.HistoryUse;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Enforces the backend quota, and the share of the heap for keys and leases: rejects writes that would exceed one of
- * them, and raises the NOSPACE alarm. Unlike etcd's, the quota limits the size in use, so no defragmentation is needed.
+ * Enforces the backend quota, and the share of the heap for keys and leases (ADR 34). Unlike etcd's, the quota limits
+ * the size in use, so no defragmentation is needed. Thread-safe.
+ *
+ * <p>History that {@link AutoMaintenance} is about to compact only slows its writers down ({@link HistoryThrottle}).
+ * When anything else fills a space, the heavy writers are rejected ({@link SpaceReserve}), and finally the NOSPACE
+ * alarm is raised.
  */
 public final class QuotaEnforcer {
     private static final long PAIR_OVERHEAD_BYTES = 256;
     private static final long LEASE_BYTES = 64;
-
-    /** The approximate heap for a lease, or for a key in addition to its bytes. */
-    private static final long ENTRY_HEAP_BYTES = 64;
-
     private static final long MIB = 1 << 20;
 
-    /** With longer keys, a few requests could fill the index. */
-    private static final int LONG_KEY_BYTES = 256;
+    /** A single request could fill a smaller space, which therefore has only the alarm, as in etcd. */
+    private static final long MIN_MANAGED_BYTES = 10 * MIB;
 
-    private static final double MIN_DELETED_KEY_SHARE = 0.05;
+    /** With a longer minimum retention, a throttled writer would in effect be stopped. */
+    private static final Duration MAX_THROTTLED_RETENTION = Duration.ofMinutes(10);
+
+    /** Live data above this fraction of a space leaves no room for a useful history. */
+    private static final double FULL_OF_LIVE_DATA = 0.97;
+
+    /** How far light writers may exceed a space while a compaction is due. */
+    private static final double MAX_OVERDRAFT = 1.05;
 
     private static final CompletionStage<Void> ENOUGH = CompletableFuture.completedFuture(null);
     private static final System.Logger LOG = System.getLogger(QuotaEnforcer.class.getName());
 
     private final MemberContext member;
-    private final long quotaBytes;
-    private final long heapShareBytes;
-    private final SpaceReserve storeReserve;
-    private final SpaceReserve memoryReserve;
+    private final boolean hasReserve;
+    private final boolean hasThrottle;
+    private final ScheduledExecutorService timer;
+    private final ManagedSpace store;
+    private final ManagedSpace memory;
+
+    /** The writes in progress, which could otherwise fill a small quota before the throttle notices them. */
+    private final LongAdder proposedBytes = new LongAdder();
 
     /** Whether the reason of the alarm that is being raised has been logged. */
     private final AtomicBoolean hasLoggedReason = new AtomicBoolean();
 
-    /** The long keys that tenants have created through this member. The store does not record who wrote a key. */
-    private final Cache<Tenant, AtomicLong> createdLongKeyBytes = Caffeine.newBuilder()
-            .expireAfterWrite(Duration.ofDays(1))
-            .maximumSize(10_000)
-            .executor(Runnable::run)
-            .build();
+    private volatile HistoryUse heaviestWriter = HistoryUse.getDefaultInstance();
 
-    private final AtomicLong proposedLongKeyBytes = new AtomicLong();
+    private record ManagedSpace(Supplier<SpaceUsage> usage, SpaceReserve reserve, HistoryThrottle throttle) {}
 
     /**
      * Creates the enforcer of one member.
      *
-     * @param quotaBytes the quota; 0 or less for none
-     * @param heapShareBytes the heap that the key index and the leases may use
      * @param hasReserve whether heavy writers are rejected before the store is full
+     * @param minRetention the history that remains when the member compacts to free space; empty if it never does
      */
-    public QuotaEnforcer(MemberContext member, long quotaBytes, long heapShareBytes, boolean hasReserve) {
+    public QuotaEnforcer(
+            MemberContext member, boolean hasReserve, Optional<Duration> minRetention, ScheduledExecutorService timer) {
         this.member = member;
-        this.quotaBytes = quotaBytes;
-        this.heapShareBytes = heapShareBytes;
-        this.storeReserve = new SpaceReserve(Space.STORE, hasReserve ? quotaBytes : 0, System::nanoTime);
-        this.memoryReserve = new SpaceReserve(Space.MEMORY, hasReserve ? heapShareBytes : 0, System::nanoTime);
+        this.hasReserve = hasReserve;
+        this.hasThrottle = minRetention
+                .filter(time -> time.compareTo(MAX_THROTTLED_RETENTION) <= 0)
+                .isPresent();
+        this.timer = timer;
+        Duration untilCompacted = minRetention.orElse(Duration.ZERO).plus(AutoMaintenance.REACTION_TIME);
+        this.store = new ManagedSpace(
+                this::ofStore, new SpaceReserve(Space.STORE, System::nanoTime), new HistoryThrottle(untilCompacted));
+        this.memory = new ManagedSpace(
+                this::ofMemory, new SpaceReserve(Space.MEMORY, System::nanoTime), new HistoryThrottle(untilCompacted));
     }
 
+    /** Returns the quota of this member; 0 if it has none. */
     public long quotaBytes() {
-        return quotaBytes;
+        long quota = member.limits().own().quotaBytes();
+        return quota == Long.MAX_VALUE ? 0 : quota;
+    }
+
+    private SpaceUsage ofStore() {
+        MvccStore data = member.store();
+        return new SpaceUsage(
+                Space.STORE, member.limits().smallest().quotaBytes(), data.usedBytes(), data.historyBytes());
+    }
+
+    private SpaceUsage ofMemory() {
+        MvccStore data = member.store();
+        long used = data.indexBytes() + member.applied().leases().heapBytes();
+        return new SpaceUsage(Space.MEMORY, member.limits().smallest().keyBytes(), used, data.deletedKeyBytes());
+    }
+
+    List<SpaceUsage> usages() {
+        return List.of(ofStore(), ofMemory());
+    }
+
+    /** Returns the fraction of their share of this member's heap that keys and leases use. */
+    public double memoryUsage() {
+        return (double) ofMemory().usedBytes() / member.limits().own().keyBytes();
+    }
+
+    /** Returns the fraction of the fuller space that will stay in use unless an operator acts. */
+    double lastingUsage() {
+        return usages().stream()
+                .mapToDouble(usage -> (double) lastingBytes(usage) / usage.limitBytes())
+                .max()
+                .orElseThrow();
+    }
+
+    private long lastingBytes(SpaceUsage usage) {
+        return canWaitForCompaction(usage, 0) ? usage.liveBytes() : usage.usedBytes();
+    }
+
+    /** Returns whether a compaction will soon make room for some more bytes. */
+    private boolean canWaitForCompaction(SpaceUsage usage, long bytes) {
+        return hasThrottle
+                && usage.limitBytes() >= MIN_MANAGED_BYTES
+                && usage.liveBytes() + bytes < FULL_OF_LIVE_DATA * usage.limitBytes();
+    }
+
+    /** Continues with a write after the delay, if any, that the history requires of its writer. */
+    <T> CompletionStage<T> throttle(
+            Tenant tenant, InternalRaftRequestOrBuilder command, Supplier<CompletionStage<T>> write) {
+        long bytes = sumOfPuts(command, this::storeBytes);
+        if (bytes == 0) {
+            return write.get();
+        }
+        Supplier<WriterId> writer = () -> WriterId.of(tenant, firstPutKey(command));
+        long delayNanos = Math.max(
+                delayNanos(store, ofStore().plusHistory(proposedBytes.sum()), writer, () -> bytes),
+                delayNanos(memory, ofMemory(), writer, () -> sumOfPuts(command, this::heapBytes)));
+        if (delayNanos > 0) {
+            member.listener().writeDelayed();
+        }
+        CompletionStage<T> result = delayNanos == 0
+                ? write.get()
+                : CompletableFuture.supplyAsync(
+                                write, CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, timer))
+                        .thenCompose(started -> started);
+        proposedBytes.add(bytes);
+        return result.whenComplete((response, failure) -> proposedBytes.add(-bytes));
+    }
+
+    private long delayNanos(ManagedSpace space, SpaceUsage usage, Supplier<WriterId> writer, LongSupplier cost) {
+        long bytes = usage.usedBytes() > usage.limitBytes() / 2 ? cost.getAsLong() : 0;
+        if (bytes == 0) {
+            return 0;
+        }
+        if (!canWaitForCompaction(usage, bytes) || usage.historyFraction() <= HistoryThrottle.THROTTLE_ABOVE) {
+            space.throttle().count(writer.get(), bytes, System.nanoTime());
+            return 0;
+        }
+        if (usage.fraction() > MAX_OVERDRAFT) {
+            throw HistoryThrottle.rejection(writer.get(), usage);
+        }
+        return space.throttle().delayNanos(writer.get(), bytes, usage, System.nanoTime());
     }
 
     /** Proposes a command if there is room for it. A command that does not fit raises the alarm. */
     <T> CompletionStage<T> admit(
             Tenant tenant, InternalRaftRequestOrBuilder command, Supplier<CompletionStage<T>> proposal) {
-        long cost = cost(command);
+        long cost = cost(command, this::storeBytes);
         if (cost == 0) {
             return proposal.get();
         }
@@ -98,95 +193,71 @@ public final class QuotaEnforcer {
         if (isBlockedByAlarm()) {
             throw new RequestRejectedException(EtcdError.NO_SPACE);
         }
-        Supplier<ByteString> key = () -> firstPutKey(command);
-        charge(storeReserve, member.store().usedBytes(), tenant, key, () -> cost);
-        charge(memoryReserve, heapShareBytes - freeHeapBytes(), tenant, key, () -> heapCost(command));
-        Supplier<CompletionStage<T>> write =
-                () -> withLongKeys(tenant, sumOfPuts(command, this::longKeyBytes), proposal);
-        return fits(cost) ? write.get() : check(cost).thenCompose(enough -> write.get());
+        Supplier<WriterId> writer = () -> WriterId.of(tenant, firstPutKey(command));
+        chargeReserve(store, writer, () -> cost);
+        // A lease keeps a second copy of each of its keys.
+        chargeReserve(memory, writer, () -> cost(command, put -> heapBytes(put) * (put.getLease() == 0 ? 1 : 2)));
+        return fits(cost) ? proposal.get() : check(cost).thenCompose(enough -> proposal.get());
+    }
+
+    private void chargeReserve(ManagedSpace space, Supplier<WriterId> writer, LongSupplier cost) {
+        SpaceUsage usage = space.usage().get();
+        long lasting = lastingBytes(usage);
+        boolean isCounted = hasReserve && usage.limitBytes() >= MIN_MANAGED_BYTES && lasting > usage.limitBytes() / 2;
+        long bytes = isCounted ? cost.getAsLong() : 0;
+        if (bytes > 0) {
+            space.reserve()
+                    .charge(
+                            writer.get(),
+                            bytes,
+                            lasting,
+                            usage.limitBytes(),
+                            member.applied().leases().size() > 0);
+        }
     }
 
     /** Returns whether a command does not fit, regardless of alarms. */
     boolean isFullFor(InternalRaftRequestOrBuilder command) {
-        long cost = cost(command);
+        long cost = cost(command, this::storeBytes);
         return cost > 0 && !fits(cost);
     }
 
     private boolean fits(long cost) {
-        return hasMemory() && (quotaBytes <= 0 || member.store().usedBytes() + cost < quotaBytes);
+        return hasMemory() && fits(ofStore(), cost);
     }
 
-    private long cost(InternalRaftRequestOrBuilder command) {
-        return command.hasLeaseGrant() ? LEASE_BYTES : sumOfPuts(command, this::cost);
+    private boolean fits(SpaceUsage usage, long bytes) {
+        return bytes < usage.freeBytes() || canWaitForCompaction(usage, bytes);
     }
 
-    private long heapCost(InternalRaftRequestOrBuilder command) {
-        return command.hasLeaseGrant() ? ENTRY_HEAP_BYTES : sumOfPuts(command, this::heapCost);
+    private boolean hasMemory() {
+        return fits(ofMemory(), 0);
     }
 
-    private static long sumOfPuts(InternalRaftRequestOrBuilder command, ToLongFunction<PutRequest> cost) {
-        return command.hasPut() ? cost.applyAsLong(command.getPut()) : sumOfPuts(command.getTxn(), cost);
-    }
-
-    private void charge(SpaceReserve from, long used, Tenant tenant, Supplier<ByteString> key, LongSupplier cost) {
-        long bytes = from.appliesAt(used) ? cost.getAsLong() : 0;
-        if (bytes > 0) {
-            from.charge(
-                    tenant, key.get(), bytes, used, member.applied().leases().size() > 0);
+    /** Ages the counts of the writers, and notices keys that etcd members have accepted. Call it once a second. */
+    public void tick() {
+        heaviestWriter = Stream.of(store, memory)
+                .map(QuotaEnforcer::tick)
+                .max(Comparator.comparingDouble(HistoryUse::getHeaviestWriterShare))
+                .orElseThrow();
+        if (!hasMemory()) {
+            CompletionStage<Void> unused = check(1);
         }
     }
 
-    private long heapCost(PutRequest request) {
-        return exists(request) ? 0 : ENTRY_HEAP_BYTES + request.getKey().size();
+    private static HistoryUse tick(ManagedSpace space) {
+        HistoryUse.Builder use = HistoryUse.newBuilder();
+        space.throttle()
+                .tick(System.nanoTime())
+                .ifPresent(heaviest -> use.setHeaviestWriter(heaviest.writer().toString())
+                        .setHeaviestWriterShare(
+                                heaviest.bytes() / space.usage().get().limitBytes()));
+        return use.build();
     }
 
-    private boolean exists(PutRequest request) {
-        return member.store().view().count(KeyRange.single(Bytes.fromByteString(request.getKey()))) > 0;
-    }
-
-    /** Returns an empty key if the command has no puts outside of nested transactions. */
-    private static ByteString firstPutKey(InternalRaftRequestOrBuilder command) {
-        if (command.hasPut()) {
-            return command.getPut().getKey();
-        }
-        TxnRequest request = command.getTxn();
-        return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
-                .filter(RequestOp::hasRequestPut)
-                .map(operation -> operation.getRequestPut().getKey())
-                .findFirst()
-                .orElse(ByteString.EMPTY);
-    }
-
-    /** Returns the fraction of the quota or of the keys' memory that is used, whichever is larger. */
-    double usage() {
-        return Math.max(quotaUsage(), memoryUsage());
-    }
-
-    /**
-     * Like {@link #usage}, but ignores memory that a compaction cannot free: leases, and an index that has few deleted
-     * keys.
-     */
-    double compactableUsage() {
-        return Math.max(quotaUsage(), member.store().deletedKeyShare() < MIN_DELETED_KEY_SHARE ? 0 : indexUsage());
-    }
-
-    private double indexUsage() {
-        return (double) member.store().indexBytes() / heapShareBytes;
-    }
-
-    String describeUsage() {
-        return quotaUsage() >= compactableUsage()
-                ? "the store uses " + Math.round(100 * quotaUsage()) + "% of its quota"
-                : "the key index uses " + Math.round(100 * indexUsage()) + "% of the memory for keys";
-    }
-
-    private double quotaUsage() {
-        return quotaBytes <= 0 ? 0 : (double) member.store().usedBytes() / quotaBytes;
-    }
-
-    /** Returns the fraction of their share of the heap that keys and leases use. */
-    public double memoryUsage() {
-        return 1 - (double) freeHeapBytes() / heapShareBytes;
+    /** Returns the writer that has recently added the most through this member. */
+    public HistoryUse heaviestWriter() {
+        return heaviestWriter;
     }
 
     private boolean hasRaisedAlarm() {
@@ -195,57 +266,9 @@ public final class QuotaEnforcer {
 
     /** A CORRUPT alarm takes precedence, because its error is reported first. */
     private boolean isBlockedByAlarm() {
-        Set<Alarm> active = member.applied().alarms().active();
-        return !active.isEmpty()
-                && active.contains(new Alarm(member.memberId(), Kind.NOSPACE))
+        return !member.applied().alarms().active().isEmpty()
+                && hasRaisedAlarm()
                 && !member.applied().alarms().isActive(Kind.CORRUPT);
-    }
-
-    /** Raises the alarm if keys written through members with larger heaps have exhausted this member's memory. */
-    public void checkMemory() {
-        if (!hasMemory()) {
-            CompletionStage<Void> unused = check(1);
-        }
-    }
-
-    private boolean hasMemory() {
-        return freeHeapBytes() > 0;
-    }
-
-    private long freeHeapBytes() {
-        return heapShareBytes
-                - member.store().indexBytes()
-                - member.applied().leases().heapBytes();
-    }
-
-    /** Returns the length of the key if it is long and new, and otherwise 0. */
-    private long longKeyBytes(PutRequest request) {
-        return request.getKey().size() <= LONG_KEY_BYTES || exists(request)
-                ? 0
-                : request.getKey().size();
-    }
-
-    /**
-     * Runs a write that creates long keys, unless that could raise the alarm for all clients. Once half of the memory
-     * is used, a tenant is rejected if its long keys exceed a quarter of the free memory.
-     */
-    private <T> CompletionStage<T> withLongKeys(Tenant tenant, long bytes, Supplier<CompletionStage<T>> write) {
-        if (bytes == 0) {
-            return write.get();
-        }
-        AtomicLong created = createdLongKeyBytes.get(tenant, first -> new AtomicLong());
-        long free = freeHeapBytes() - proposedLongKeyBytes.get() - bytes;
-        if (free < heapShareBytes / 2 && created.get() + bytes > free / 4) {
-            throw new RequestRejectedException(
-                    EtcdError.NO_SPACE,
-                    "the memory for keys is more than half full, and " + tenant
-                            + " has used its share for keys longer than " + LONG_KEY_BYTES
-                            + " bytes; use shorter keys, delete keys, or increase PHAROS_HEAP");
-        }
-        CompletionStage<T> result = write.get();
-        created.addAndGet(bytes);
-        proposedLongKeyBytes.addAndGet(bytes);
-        return result.whenComplete((response, failure) -> proposedLongKeyBytes.addAndGet(-bytes));
     }
 
     private CompletionStage<Void> check(long cost) {
@@ -291,12 +314,13 @@ public final class QuotaEnforcer {
                             + member.store().indexBytes() / MIB
                             + " MiB and leases use "
                             + member.applied().leases().heapBytes() / MIB + " MiB of their shared limit of "
-                            + heapShareBytes / MIB
-                            + " MiB; delete keys and compact the history, or restart with a larger PHAROS_HEAP");
+                            + ofMemory().limitBytes() / MIB
+                            + " MiB; delete keys and compact the history, or increase PHAROS_HEAP on "
+                            + String.join(", ", member.limits().membersWithSmallestHeap()));
         }
     }
 
-    private long cost(PutRequest request) {
+    private long storeBytes(PutRequest request) {
         long value = request.getIgnoreValue() && !request.getKey().isEmpty()
                 ? member.store().view().pairBytes(KeyRange.single(Bytes.fromByteString(request.getKey())), 0)
                 : 0;
@@ -304,6 +328,19 @@ public final class QuotaEnforcer {
                 + request.getKey().size()
                 + request.getValue().size()
                 + value;
+    }
+
+    private static long cost(InternalRaftRequestOrBuilder command, ToLongFunction<PutRequest> ofPut) {
+        return command.hasLeaseGrant() ? LEASE_BYTES : sumOfPuts(command, ofPut);
+    }
+
+    private long heapBytes(PutRequest request) {
+        boolean exists = member.store().view().count(KeyRange.single(Bytes.fromByteString(request.getKey()))) > 0;
+        return exists ? 0 : MvccStore.indexBytesOf(request.getKey().size());
+    }
+
+    private static long sumOfPuts(InternalRaftRequestOrBuilder command, ToLongFunction<PutRequest> cost) {
+        return command.hasPut() ? cost.applyAsLong(command.getPut()) : sumOfPuts(command.getTxn(), cost);
     }
 
     /** Returns the sum for the more expensive branch. */
@@ -321,5 +358,18 @@ public final class QuotaEnforcer {
             }
         }
         return sum;
+    }
+
+    /** Returns an empty key if the command has no puts outside of nested transactions. */
+    private static ByteString firstPutKey(InternalRaftRequestOrBuilder command) {
+        if (command.hasPut()) {
+            return command.getPut().getKey();
+        }
+        TxnRequest request = command.getTxn();
+        return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+                .filter(RequestOp::hasRequestPut)
+                .map(operation -> operation.getRequestPut().getKey())
+                .findFirst()
+                .orElse(ByteString.EMPTY);
     }
 }

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>rejects changes of the read-only copies of other sites ({@link CopyGuard});
  *   <li>rejects a command that is too expensive to apply ({@link ApplyCost});
  *   <li>applies the quotas of the tenant and of the prefixes ({@link TenantQuotas});
+ *   <li>delays a writer that fills the history too fast ({@link HistoryThrottle});
  *   <li>lets expensive commands take turns ({@link ApplyQueue});
  *   <li>checks that the store and the memory for keys have room ({@link QuotaEnforcer});
  *   <li>proposes the command under the user's name, so that each member checks the permissions when it applies it.
@@ -110,8 +111,9 @@ public final class WriteGate {
             requireReceivable(changes.requestBytes());
             ApplyCost cost = member.checkCost(command);
             Tenant tenant = principal.tenant();
-            return quotas.admit(
-                    tenant, changes, () -> inTurn(tenant, cost, () -> space.admit(tenant, command, proposal)));
+            Supplier<CompletionStage<T>> queued =
+                    () -> inTurn(tenant, cost, () -> space.admit(tenant, command, proposal));
+            return quotas.admit(tenant, changes, () -> space.throttle(tenant, command, queued));
         });
     }
 

@@ -1,7 +1,8 @@
 package dev.pharos.kvstore.proposal;
 
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
 
 /**
  * Chooses the revisions for automatic compaction: by age, or by the number of revisions to keep. Not thread-safe. The
@@ -19,12 +20,6 @@ public sealed interface AutoCompactor {
 
     /** The compaction to the last returned revision has succeeded, or wasn't necessary. */
     void compacted(long revision);
-
-    /**
-     * Call this instead of {@link #due} while another member compacts. It keeps recording revisions, so that periodic
-     * compaction continues without a gap if this member becomes the leader.
-     */
-    void observe(long nowMillis, long currentRevision);
 
     /** Keeps a fixed number of revisions (etcd: {@code --auto-compaction-mode=revision}). */
     final class RevisionCompactor implements AutoCompactor {
@@ -50,72 +45,53 @@ public sealed interface AutoCompactor {
         public void compacted(long revision) {
             lastRevision = revision;
         }
-
-        @Override
-        public void observe(long nowMillis, long currentRevision) {}
     }
 
     /**
-     * Keeps the revisions of a period (etcd: {@code --auto-compaction-mode=periodic}). The revision is sampled ten
-     * times per period, or ten times per hour for longer periods.
+     * Keeps the revisions of a period (etcd: {@code --auto-compaction-mode=periodic}). It compacts once per period, or
+     * once per hour for longer periods.
      */
     final class PeriodicCompactor implements AutoCompactor {
-        private static final int SAMPLES = 10;
+        private static final int CHECKS_PER_PERIOD = 10;
+        private static final long MAX_INTERVAL_MILLIS = 10_000;
 
-        private record Sample(long millis, long revision) {}
-
-        private final long periodMillis;
-        private final ArrayDeque<Sample> samples = new ArrayDeque<>();
+        private final Duration period;
+        private final ToLongFunction<Duration> revisionAgo;
         private long lastCompactionMillis = Long.MIN_VALUE;
         private long lastDueMillis;
         private long lastRevision;
 
-        public PeriodicCompactor(long periodMillis) {
-            this.periodMillis = periodMillis;
+        /**
+         * Creates the compactor.
+         *
+         * @param revisionAgo returns the revision that was current some time ago, also before a restart; 0 if unknown
+         */
+        public PeriodicCompactor(Duration period, ToLongFunction<Duration> revisionAgo) {
+            this.period = period;
+            this.revisionAgo = revisionAgo;
         }
 
         @Override
         public long intervalMillis() {
-            return Math.max(1, Math.min(periodMillis, HOUR_MILLIS) / SAMPLES);
+            return Math.max(1, Math.min(period.toMillis() / CHECKS_PER_PERIOD, MAX_INTERVAL_MILLIS));
         }
 
         @Override
         public OptionalLong due(long nowMillis, long currentRevision) {
-            observe(nowMillis, currentRevision);
-            Sample oldest = samples.getFirst();
-            long revision = oldest.millis() <= nowMillis - periodMillis ? oldest.revision() : 0;
+            long revision = revisionAgo.applyAsLong(period);
             boolean isTooEarly = lastCompactionMillis != Long.MIN_VALUE
-                    && nowMillis - lastCompactionMillis < Math.min(periodMillis, HOUR_MILLIS);
-            if (revision == 0 || isTooEarly || revision == lastRevision) {
+                    && nowMillis - lastCompactionMillis < Math.min(period.toMillis(), HOUR_MILLIS);
+            if (isTooEarly || revision <= lastRevision) {
                 return OptionalLong.empty();
             }
             lastDueMillis = nowMillis;
             return OptionalLong.of(revision);
         }
 
-        /** Removes samples until the first one is the newest that is older than the period, if there is one. */
-        private void removeOldSamples(long oldEnoughMillis) {
-            while (samples.size() > 1 && secondMillis() <= oldEnoughMillis) {
-                samples.removeFirst();
-            }
-        }
-
-        private long secondMillis() {
-            var iterator = samples.iterator();
-            iterator.next();
-            return iterator.next().millis();
-        }
-
         @Override
         public void compacted(long revision) {
             lastRevision = revision;
             lastCompactionMillis = lastDueMillis;
-        }
-
-        @Override
-        public void observe(long nowMillis, long currentRevision) {
-            samples.addLast(new Sample(nowMillis, currentRevision));
-            removeOldSamples(nowMillis - periodMillis);
         }
     }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * The watch engine of a member. Requests only record what is needed; {@link #turn} does the resulting work. Owned by
@@ -202,6 +203,19 @@ final class WatchEngine {
     boolean isWatched(Bytes key) {
         owner.check();
         return registry.index.hasRangeWith(key);
+    }
+
+    long oldestNeededRevision(long first) {
+        owner.check();
+        // Events at the compact revision have lost their previous values, so a watcher also needs the revision before.
+        return registry.streams.stream()
+                .filter(WatchStreamState::hasUnsynced)
+                .flatMap(stream -> Stream.concat(
+                        stream.otherGroups.stream(), stream.synced ? Stream.empty() : Stream.of(stream.main)))
+                .filter(group -> group.size() > 0 && group.cursor >= first)
+                .mapToLong(group -> Math.max(first, group.cursor - 1))
+                .min()
+                .orElse(0);
     }
 
     List<OpenWatches> listWatches() {

@@ -139,6 +139,11 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
         return query(target -> context.nanoClock().getAsLong() - reconnectDeadline < 0 || target.isWatched(key));
     }
 
+    /** Completes with the oldest of the revisions from {@code first} on that a lagging watcher needs; 0 if none. */
+    public CompletableFuture<Long> oldestNeededRevision(long first) {
+        return query(target -> target.oldestNeededRevision(first));
+    }
+
     /** Completes with the watches of all streams, on the hub's thread. */
     public CompletableFuture<List<OpenWatches>> listWatches() {
         return query(WatchEngine::listWatches);

@@ -16,11 +16,11 @@ final class SpaceReserveTest {
     private static final Tenant ROOT = new Tenant(Tenant.Kind.USER, "root");
 
     private final AtomicLong clock = new AtomicLong();
-    private final SpaceReserve reserve = new SpaceReserve(SpaceReserve.Space.STORE, 100 * PERCENT, clock::get);
+    private final SpaceReserve reserve = new SpaceReserve(SpaceUsage.Space.STORE, clock::get);
     private long used = 50 * PERCENT;
 
     private void write(Tenant tenant, String key, long bytes) {
-        reserve.charge(tenant, ByteString.copyFromUtf8(key), bytes, used, true);
+        reserve.charge(WriterId.of(tenant, ByteString.copyFromUtf8(key)), bytes, used, 100 * PERCENT, true);
         used += bytes;
     }
 

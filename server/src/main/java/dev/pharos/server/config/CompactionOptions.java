@@ -2,6 +2,7 @@ package dev.pharos.server.config;
 
 import dev.pharos.wire.internal.GoStrings;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Options of automatic compaction.
@@ -22,6 +23,13 @@ public record CompactionOptions(Retention retention, boolean autoMaintenance, in
 
         /** Keeps the last {@code count} revisions. */
         record Revisions(long count) implements Retention {}
+    }
+
+    /** Returns the history that remains when a member compacts to free space; empty if it never does. */
+    public Optional<Duration> minRetention() {
+        return autoMaintenance && retention instanceof Retention.SpaceBased bySpace
+                ? Optional.of(bySpace.minimum())
+                : Optional.empty();
     }
 
     /**

@@ -70,7 +70,7 @@ final class ServiceFlags {
                 flag(
                         "auto-compaction-min-retention",
                         DURATION,
-                        "1h0m0s",
+                        "1m0s",
                         "Minimum history to keep when the member compacts to free space."),
                 flag(
                         "auto-maintenance",

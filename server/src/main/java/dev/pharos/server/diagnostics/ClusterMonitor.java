@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -95,19 +96,22 @@ public final class ClusterMonitor implements AutoCloseable {
      * Starts to sample. Call it when the member has applied its log, or old revisions get the time of the start.
      *
      * @param afterSample runs after each sample, never concurrently
+     * @param shortenedBy returns the writer for which this member has recently shortened the history
      */
-    public void start(Runnable afterSample) {
+    public void start(Runnable afterSample, Supplier<Optional<String>> shortenedBy) {
         timeline.load(member.store().revision());
         reporter.start(hasOldData());
-        sample(afterSample);
-        repeat(thread, () -> sample(afterSample), 1, 1, TimeUnit.SECONDS);
+        sample(afterSample, shortenedBy);
+        repeat(thread, () -> sample(afterSample, shortenedBy), 1, 1, TimeUnit.SECONDS);
     }
 
-    private void sample(Runnable afterSample) {
+    private void sample(Runnable afterSample, Supplier<Optional<String>> shortenedBy) {
         try {
             ClusterSnapshot current = current();
             addSnapshot(current);
             timeline.sample(member.store().revision(), current.sinceMillis());
+            reporter.setHistory(
+                    timeline.ageOf(member.store().compactRevision(), current.sinceMillis()), shortenedBy.get());
             reporter.sample(hasOldData());
             afterSample.run();
         } catch (RuntimeException failure) {
@@ -116,8 +120,7 @@ public final class ClusterMonitor implements AutoCloseable {
     }
 
     private boolean hasOldData() {
-        long dueMillis = System.currentTimeMillis() - ClusterRules.BACKUP_INTERVAL.toMillis();
-        return timeline.revisionAt(dueMillis).orElse(0) > 1;
+        return timeline.revisionAgo(ClusterRules.BACKUP_INTERVAL) > 1;
     }
 
     private synchronized void addSnapshot(ClusterSnapshot current) {
@@ -220,6 +223,11 @@ public final class ClusterMonitor implements AutoCloseable {
                                         "etcd " + version, Optional.empty(), System.currentTimeMillis())))
                 .thenAccept(status -> statuses.put(peer.id(), status))
                 .handle((stored, failure) -> null);
+    }
+
+    /** Runs tasks between the samples. A hung disk can block them, because each sample writes the timeline. */
+    public ScheduledExecutorService executor() {
+        return thread;
     }
 
     /** Waits for a sample in progress, because it uses the store and the data directory. */

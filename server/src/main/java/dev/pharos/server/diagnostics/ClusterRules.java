@@ -27,7 +27,7 @@ public final class ClusterRules {
 
     private static final long MAX_PERCENT = 80;
 
-    /** Growth per hour, in percent of the quota. Compaction starts at this level, but keeps the last hour. */
+    /** Growth per hour, in percent of the quota. Above it, less than an hour of history fits. */
     private static final long MAX_HOURLY_PERCENT = 70;
 
     private static final long MAX_SYNC_MILLIS = 50;
@@ -56,6 +56,7 @@ public final class ClusterRules {
         rules.checkQuorum();
         rules.checkVersions(statuses);
         rules.checkSpace();
+        rules.checkHistory();
         rules.checkNetwork();
         rules.checkLeasesAndBackups();
         cluster.members().forEach(rules::checkMember);
@@ -192,6 +193,16 @@ public final class ClusterRules {
                             ProblemKind.STORE_FILLING,
                             Map.of("member", cluster.nameOf(least.getKey()), "kilobytes", growth >> 10));
                 });
+    }
+
+    private void checkHistory() {
+        reports.values().stream()
+                .flatMap(report -> Stream.ofNullable(report.shortHistory()))
+                .findAny()
+                .ifPresent(history -> warnIf(
+                        true,
+                        ProblemKind.HISTORY_SHORTENED,
+                        Map.of("seconds", history.seconds(), "writer", history.writer())));
     }
 
     private static long percentOfQuota(MemberReport report, long bytes) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a member reports about itself to the consoles of the others. It is sent as JSON with these names, so new
@@ -11,6 +12,7 @@ import java.util.Map;
  *
  * @param timeMillis the member's clock when it made the report
  * @param traffic oldest first
+ * @param shortHistory null unless the member has had to keep less than an hour of history
  */
 public record MemberReport(
         String version,
@@ -21,7 +23,12 @@ public record MemberReport(
         List<Certificate> certificates,
         List<TrafficSample> traffic,
         Health health,
-        Settings settings) {
+        Settings settings,
+        @Nullable ShortHistory shortHistory) {
+
+    /** How far back the history reaches since the member has shortened it, and the heaviest writer at that time. */
+    record ShortHistory(long seconds, String writer) {}
+
     /**
      * The recent health of the member.
      *

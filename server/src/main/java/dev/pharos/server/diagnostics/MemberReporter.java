@@ -6,6 +6,7 @@ import com.google.gson.Gson;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.mvcc.MvccStore;
+import dev.pharos.kvstore.operations.AutoMaintenance;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.QuotaEnforcer;
 import dev.pharos.raft.core.RaftStatus;
@@ -27,12 +28,15 @@ import dev.pharos.server.network.tls.MemberTls;
 import dev.pharos.server.observation.metrics.GrpcMetrics.RequestLatencies;
 import dev.pharos.server.observation.metrics.ServerMetrics;
 import java.io.File;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link MemberReport} of this member, and serves it to the other members. Thread-safe. */
 public final class MemberReporter implements RequestHandler {
@@ -52,6 +56,8 @@ public final class MemberReporter implements RequestHandler {
 
     private long periodStartNanos = System.nanoTime();
     private volatile MemberReport lastSample;
+    private volatile long historySeconds;
+    private volatile MemberReport.@Nullable ShortHistory shortHistory;
 
     public MemberReporter(
             MemberContext member, ServerOptions options, QuotaEnforcer quota, MemberTls tls, ServerMetrics metrics) {
@@ -66,6 +72,7 @@ public final class MemberReporter implements RequestHandler {
         this.lastSample = measure(false);
         metrics.disk().freeBytes.setSource(() -> lastSample.storage().diskFree());
         metrics.disk().sizeBytes.setSource(() -> lastSample.storage().diskTotal());
+        metrics.serverInfo().historySeconds.setSource(() -> historySeconds);
     }
 
     private static Settings settingsOf(ServerOptions options, MemberTls tls) {
@@ -106,6 +113,14 @@ public final class MemberReporter implements RequestHandler {
     void start(boolean hasOldData) {
         health.reset();
         lastSample = measure(hasOldData);
+    }
+
+    void setHistory(Duration age, Optional<String> shortenedBy) {
+        historySeconds = age.toSeconds();
+        shortHistory = shortenedBy
+                .filter(writer -> age.compareTo(AutoMaintenance.PREFERRED_RETENTION) < 0)
+                .map(writer -> new MemberReport.ShortHistory(age.toSeconds(), writer))
+                .orElse(null);
     }
 
     /** Measures what may block, so that {@link #report} doesn't have to. Called once a second. */
@@ -157,7 +172,8 @@ public final class MemberReporter implements RequestHandler {
                 certificates,
                 samples,
                 sampled,
-                settings);
+                settings,
+                shortHistory);
     }
 
     @Override

@@ -80,9 +80,14 @@ public enum ProblemKind {
             "Keys and leases use {percent}% of their memory limit on {member}",
             "Stop the client that creates them, delete unneeded keys and leases, and compact. Or increase PHAROS_HEAP.",
             "pharos top --once --sort keys"),
+    HISTORY_SHORTENED(
+            "The history reaches back only {seconds} seconds; the heaviest writer is {writer}",
+            "Writes continue, but older changes cannot be undone. To keep more history, limit that writer with a quota,"
+                    + " or increase the setting that the members name in their logs.",
+            "pharos top --once --sort writes"),
     STORE_FILLING(
             "The store of {member} grew by {kilobytes} KiB in the last minute",
-            "At this rate, the store will be full before its history can be compacted. Stop or limit the responsible"
+            "At this rate, less than an hour of history fits into the store. Stop or limit the responsible"
                     + " client:",
             "pharos top --once --sort bytesWritten"),
     CALLS_REJECTED(

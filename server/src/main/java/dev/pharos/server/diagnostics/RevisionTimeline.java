@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -183,6 +184,20 @@ public final class RevisionTimeline {
         return later == 0
                 ? OptionalLong.empty()
                 : OptionalLong.of(periods.get(later - 1).revision());
+    }
+
+    /** Returns the newest revision that this member is known to have had some time ago; 0 if there is none. */
+    public long revisionAgo(Duration age) {
+        return revisionAt(System.currentTimeMillis() - age.toMillis()).orElse(0);
+    }
+
+    /** Returns the age that a revision has at least. */
+    synchronized Duration ageOf(long revision, long nowMillis) {
+        int index = firstPeriod(period -> period.revision() >= revision);
+        return Duration.ofMillis(
+                index < periods.size()
+                        ? Math.max(0, nowMillis - periods.get(index).endMillis())
+                        : 0);
     }
 
     /** Returns whether the revision at a time is known. It is unknown if this member missed changes at that time. */

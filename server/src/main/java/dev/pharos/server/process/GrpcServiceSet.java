@@ -52,9 +52,11 @@ import dev.pharos.server.api.locks.ElectionService;
 import dev.pharos.server.api.locks.LocalKvClient;
 import dev.pharos.server.api.locks.LockService;
 import dev.pharos.server.api.locks.TurnService;
+import dev.pharos.server.cluster.peer.HistoryUses;
 import dev.pharos.server.cluster.peer.PeerApiRouter;
 import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.cluster.peer.PeerClient.PeerRejectedException;
+import dev.pharos.server.config.CompactionOptions;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.config.resources.WorkerPools;
@@ -102,6 +104,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     private final QuotaEnforcer quota;
     private final WriteGate gate;
     private final WatchHub hub;
+    private final HistoryUses historyUses;
     private final LockWaiters turns;
     private final ActiveStore store;
     private final List<ServerServiceDefinition> definitions;
@@ -116,7 +119,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         WorkerPools pools = context.pools();
         ServerOptions options = componentOptions.options();
 
-        this.quota = createQuotaEnforcer(member, componentOptions);
+        this.quota = createQuotaEnforcer(member, options, pools);
         this.gate = new WriteGate(
                 member, context.quotas(), quota, new WriteRecorder(member, auditLog, context.traffic()), pools.timer());
         this.kv = createKv(member, gate, context);
@@ -136,6 +139,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         this.leases = new LeaseOperations(member, renewals, gate, leaderForwarder);
         this.leaseService = new LeaseService(leases);
         this.hub = waiting.hub();
+        this.historyUses = new HistoryUses(member, hub, quota, context.peers());
         this.turns = waiting.turns();
         this.store = store;
         this.cluster = new ClusterOperations(
@@ -168,19 +172,15 @@ public final class GrpcServiceSet implements AutoCloseable {
                 ProtoReflectionServiceV1.newInstance().bindService());
     }
 
-    private static QuotaEnforcer createQuotaEnforcer(MemberContext member, ComponentOptions options) {
-        var storage = options.options().storage();
-        return new QuotaEnforcer(
-                member,
-                storage.quotaBytes().orElse(0),
-                options.memory().keyBytes(),
-                storage.compaction().autoMaintenance());
+    private static QuotaEnforcer createQuotaEnforcer(MemberContext member, ServerOptions options, WorkerPools pools) {
+        CompactionOptions compaction = options.storage().compaction();
+        return new QuotaEnforcer(member, compaction.autoMaintenance(), compaction.minRetention(), pools.timer());
     }
 
     private PeerApiRouter createPeerApi(
             MemberContext member, MaintenanceOperations maintenance, DowngradeOperations downgrades) {
         long clusterId = member.applied().headerFactory().clusterId();
-        return new PeerApiRouter(clusterId, cluster, leases, maintenance, downgrades, hub);
+        return new PeerApiRouter(clusterId, cluster, leases, maintenance, downgrades, hub, historyUses);
     }
 
     private static KvOperations createKv(MemberContext member, WriteGate gate, ServiceContext context) {
@@ -256,6 +256,10 @@ public final class GrpcServiceSet implements AutoCloseable {
 
     public LeaseOperations leases() {
         return leases;
+    }
+
+    public HistoryUses historyUses() {
+        return historyUses;
     }
 
     public QuotaEnforcer quota() {

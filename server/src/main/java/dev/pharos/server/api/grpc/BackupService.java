@@ -33,15 +33,23 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
     private final Times times;
     private final AuthHistory accounts;
     private final LongConsumer onRestorable;
+    private final LongConsumer onRead;
 
-    /** @param onRestorable gets the time, in seconds since 1970, up to which a caller's backup can be restored */
+    /**
+     * Creates the service.
+     *
+     * @param onRestorable gets the time, in seconds since 1970, up to which a caller's backup can be restored
+     * @param onRead gets the revision after which a caller has read the changes
+     */
     public BackupService(
             MemberContext member,
             Supplier<Backend> backend,
             Executor readers,
             Times times,
             AuthHistory accounts,
-            LongConsumer onRestorable) {
+            LongConsumer onRestorable,
+            LongConsumer onRead) {
+        this.onRead = onRead;
         this.accounts = accounts;
         this.member = member;
         this.backend = backend;
@@ -62,6 +70,7 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
                     new BackupFeed(rows, member.applied().headerFactory().clusterId(), accounts);
             changes = request.hasAfter() ? reader.readAfter(request.getAfter()) : reader.start();
         }
+        onRead.accept(changes.getFrom().getRevision());
         changes.addAllTimes(times.between(
                 changes.getFrom().getRevision(), changes.getTo().getRevision(), System.currentTimeMillis()));
         changes.getToBuilder().setMillis(timeOfEnd(changes));

@@ -9,12 +9,14 @@ import dev.pharos.kvstore.proposal.AutoCompactor;
 import dev.pharos.server.config.CompactionOptions.Retention;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.error.EtcdError;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Compacts the store periodically while this member leads (auto-compaction). Owned by the timer thread. */
+/** Compacts the store periodically while this member leads (auto-compaction). Owned by its timer's thread. */
 public final class AutoCompactionTask {
     private final AutoCompactor compactor;
     private final MemberContext member;
@@ -29,18 +31,22 @@ public final class AutoCompactionTask {
         this.log = log;
     }
 
-    public static void start(Retention retention, MemberContext member, ScheduledExecutorService timer, ServerLog log) {
-        compactorFor(retention).ifPresent(compactor -> {
+    public static void start(
+            Retention retention,
+            ToLongFunction<Duration> revisionAgo,
+            MemberContext member,
+            ScheduledExecutorService timer,
+            ServerLog log) {
+        compactorFor(retention, revisionAgo).ifPresent(compactor -> {
             AutoCompactionTask task = new AutoCompactionTask(compactor, member, timer, log);
             long intervalMillis = compactor.intervalMillis();
             repeat(timer, task::check, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
         });
     }
 
-    private static Optional<AutoCompactor> compactorFor(Retention retention) {
+    private static Optional<AutoCompactor> compactorFor(Retention retention, ToLongFunction<Duration> revisionAgo) {
         if (retention instanceof Retention.Period period) {
-            return Optional.of(
-                    new AutoCompactor.PeriodicCompactor(period.length().toMillis()));
+            return Optional.of(new AutoCompactor.PeriodicCompactor(period.length(), revisionAgo));
         }
         return retention instanceof Retention.Revisions revisions
                 ? Optional.of(new AutoCompactor.RevisionCompactor(revisions.count()))
@@ -51,8 +57,6 @@ public final class AutoCompactionTask {
         long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         if (member.isLeader()) {
             compactor.due(now, member.store().revision()).ifPresent(this::compact);
-        } else {
-            compactor.observe(now, member.store().revision());
         }
     }
 

@@ -62,6 +62,7 @@ public final class PeerApiRouter implements RequestHandler {
     private final MaintenanceOperations maintenance;
     private final DowngradeOperations downgrades;
     private final WatchHub watches;
+    private final HistoryUses history;
 
     public PeerApiRouter(
             long clusterId,
@@ -69,7 +70,9 @@ public final class PeerApiRouter implements RequestHandler {
             LeaseOperations leases,
             MaintenanceOperations maintenance,
             DowngradeOperations downgrades,
-            WatchHub watches) {
+            WatchHub watches,
+            HistoryUses history) {
+        this.history = history;
         this.clusterId = Long.toHexString(clusterId);
         this.cluster = cluster;
         this.leases = leases;
@@ -93,6 +96,12 @@ public final class PeerApiRouter implements RequestHandler {
                 readMessage(exchange, RenewalBatch.parser(), request -> renewAll(exchange, request));
             case PeerClient.WATCHED_PATH ->
                 readMessage(exchange, IsWatchedRequest.parser(), request -> isWatched(exchange, request));
+            case PeerClient.HISTORY_PATH ->
+                readRequest(
+                        exchange,
+                        "POST",
+                        body -> respond(
+                                exchange, history.ofThisMember(), PeerApiRouter::message, error -> internalError()));
             case "/members/hashkv" -> hash(exchange);
             case "/downgrade/enabled" -> isDowngrading(exchange);
             default -> exchange.respondAndIgnoreBody(CompleteHttpResponse.notFound());

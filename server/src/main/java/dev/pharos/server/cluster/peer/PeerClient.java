@@ -23,6 +23,7 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.leasepb.LeaseInternalRequest;
 import dev.pharos.wire.proto.leasepb.LeaseInternalResponse;
+import dev.pharos.wire.proto.pharospb.HistoryUse;
 import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
 import dev.pharos.wire.proto.pharospb.IsWatchedResponse;
 import dev.pharos.wire.proto.pharospb.RenewalBatch;
@@ -47,13 +48,14 @@ import java.util.stream.Collectors;
  * member rejected the request, and with {@link PeerUnreachableException} if none responded. Thread-safe.
  */
 public final class PeerClient implements AutoCloseable {
-    /** Where a member serves its report for the console. etcd lacks this path and the next three. */
+    /** Where a member serves its report for the console. etcd lacks this path and the next four. */
     public static final String REPORT_PATH = "/members/report";
 
     public static final String USAGE_PATH = "/members/usage/";
     static final String WATCHED_PATH = "/members/watched";
 
     static final String RENEWALS_PATH = "/members/renewals";
+    static final String HISTORY_PATH = "/members/history";
 
     private static final String PROTOBUF = "application/protobuf";
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
@@ -162,6 +164,13 @@ public final class PeerClient implements AutoCloseable {
     public CompletableFuture<Boolean> isWatched(ClusterMember member, IsWatchedRequest request) {
         return tryInTurn(member.peerUrls(), url -> post(url + WATCHED_PATH, request, IsWatchedResponse.parser()))
                 .thenApply(IsWatchedResponse::getWatched);
+    }
+
+    /** Asks a member how its clients use the history. */
+    CompletableFuture<HistoryUse> historyUse(ClusterMember member) {
+        return tryInTurn(
+                member.peerUrls(),
+                url -> post(url + HISTORY_PATH, HistoryUse.getDefaultInstance(), HistoryUse.parser()));
     }
 
     /** Asks the leader for the remaining TTL of a lease. */

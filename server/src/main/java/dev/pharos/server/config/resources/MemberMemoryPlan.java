@@ -127,7 +127,7 @@ public final class MemberMemoryPlan {
 
     /** Old indexes let clients read long ranges in pages.  */
     StoreOptions.Memory store() {
-        return new StoreOptions.Memory(heapBytes / 16, heapBytes / 32, commandReadBytes());
+        return new StoreOptions.Memory(keyBytes() + keyBytes() / 4, heapBytes / 16, heapBytes / 32, commandReadBytes());
     }
 
     /** What one request may read. The upper bound keeps the time short, however large the heap is. */

@@ -13,6 +13,9 @@ public final class ServerInfoMetrics extends MetricRegistry {
             gauge("etcd_server_quota_backend_bytes", "Size limit of the store in bytes.");
     public final Gauge keyMemory = gauge("pharos_key_memory_bytes", "Heap used by the key index and the leases.");
     public final Gauge keyMemoryLimit = gauge("pharos_key_memory_limit_bytes", "Heap limit for keys and leases.");
+    public final Gauge historySeconds = gauge("pharos_history_seconds", "How far back the history reaches at least.");
+    public final Counter delayedWrites =
+            counter("pharos_delayed_writes_total", "Writes that were delayed to keep the minimum history.");
     public final Gauge authRevision = gauge("etcd_debugging_auth_revision", "Revision of the authentication store.");
     private final LabelledMetric<Gauge> memory =
             gauges("pharos_memory_bytes", "Heap used by a part of the memory plan.", "part");

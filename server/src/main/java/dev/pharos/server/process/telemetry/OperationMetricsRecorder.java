@@ -45,6 +45,11 @@ public final class OperationMetricsRecorder implements OperationListener {
     }
 
     @Override
+    public void writeDelayed() {
+        metrics.serverInfo().delayedWrites.increment();
+    }
+
+    @Override
     public void leaseRenewed() {
         metrics.leases().renewed.increment();
     }
