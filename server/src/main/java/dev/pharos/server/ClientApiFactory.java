@@ -8,19 +8,18 @@ import dev.pharos.kvstore.operations.AutoMaintenance;
 import dev.pharos.kvstore.operations.AutoMaintenance.History;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.V2Operations;
-import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.server.api.console.WebConsole;
 import dev.pharos.server.api.console.page.LeaseExpiries;
 import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.grpc.AuthInterceptor;
+import dev.pharos.server.api.grpc.AvailabilityInterceptor;
 import dev.pharos.server.api.grpc.BackupService;
 import dev.pharos.server.api.grpc.ClientMetadataInterceptor;
-import dev.pharos.server.api.grpc.LeaderRequiredInterceptor;
 import dev.pharos.server.api.grpc.LearnerInterceptor;
 import dev.pharos.server.api.v2.V2Api;
 import dev.pharos.server.api.v2.V2PeerStatistics;
-import dev.pharos.server.cluster.leader.LeaderLossDetector;
+import dev.pharos.server.cluster.leader.AvailabilityMonitor;
 import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.cluster.peer.PeerNetwork;
 import dev.pharos.server.config.CompactionOptions;
@@ -39,6 +38,7 @@ import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.server.process.GrpcServiceSet;
 import dev.pharos.server.process.GrpcServiceSet.ServiceContext;
+import dev.pharos.server.process.GrpcServiceSet.WaitingCalls;
 import dev.pharos.server.process.telemetry.OverloadLog;
 import dev.pharos.wire.internal.Tenant;
 import io.grpc.ServerInterceptor;
@@ -48,7 +48,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /** Assembles the APIs that a member offers to clients: gRPC, the v2 API and the console. */
 record ClientApiFactory(
@@ -67,7 +66,11 @@ record ClientApiFactory(
     }
 
     GrpcServerConfig createGrpc(
-            WatchHub watchHub, WebConsole console, RevisionTimeline timeline, AuthHistory accounts, ServerLog log) {
+            AvailabilityInterceptor availability,
+            WebConsole console,
+            RevisionTimeline timeline,
+            AuthHistory accounts,
+            ServerLog log) {
         List<ServerServiceDefinition> definitions = new ArrayList<>(services.definitions());
         definitions.add(console.grpcService());
         definitions.add(new BackupService(
@@ -86,26 +89,43 @@ record ClientApiFactory(
         metrics.grpc().onSlowCall(options().diagnostics().slowRequestThreshold(), OverloadLog.slowCalls(log));
         return new GrpcServerConfig(
                 definitions,
-                createInterceptors(definitions, watchHub),
+                createInterceptors(definitions, availability),
                 List.of(metrics.grpc()),
                 memory().responses(context.pools().readers()),
                 options().service().limits().maxTxnOps());
     }
 
-    /** Also starts the detector that closes the streams that require a leader when the cluster has no leader. */
-    private List<ServerInterceptor> createInterceptors(List<ServerServiceDefinition> definitions, WatchHub watchHub) {
-        LeaderRequiredInterceptor leaderRequired = new LeaderRequiredInterceptor();
-        Runnable onLeaderLost = () -> {
-            watchHub.leaderLost();
-            leaderRequired.leaderLost();
-        };
-        BooleanSupplier hasLeader = () -> member.status().leader() != 0;
-        new LeaderLossDetector(hasLeader, onLeaderLost)
-                .start(context.pools().timer(), options().raft().election());
+    /** Starts to send clients to other members whenever this member has no leader or is stalled. */
+    AvailabilityInterceptor startAvailabilityChecks(WaitingCalls waiting, V2Api v2) {
+        AvailabilityMonitor monitor =
+                new AvailabilityMonitor(() -> member.status().leader(), member.node()::readIndex);
+        AvailabilityInterceptor calls =
+                new AvailabilityInterceptor(() -> member.status().leader() != 0, monitor::isStalled);
+        monitor.start(context.pools().timer(), options().raft().election(), new AvailabilityMonitor.Listener() {
+            @Override
+            public void leaderLost() {
+                calls.leaderLost();
+                waiting.hub().leaderLost();
+                waiting.turns().endAll(AvailabilityInterceptor.STALLED);
+            }
+
+            @Override
+            public void stalled() {
+                calls.stalled();
+                waiting.hub().endAll(AvailabilityInterceptor.STALLED);
+                waiting.turns().endAll(AvailabilityInterceptor.STALLED);
+                v2.endCurrentWatches();
+            }
+        });
+        return calls;
+    }
+
+    private List<ServerInterceptor> createInterceptors(
+            List<ServerServiceDefinition> definitions, AvailabilityInterceptor availability) {
         return List.of(
                 new LearnerInterceptor(member::isLearner),
-                new ClientMetadataInterceptor(hasLeader),
-                leaderRequired,
+                new ClientMetadataInterceptor(),
+                availability,
                 new AuthInterceptor(
                         definitions,
                         member,

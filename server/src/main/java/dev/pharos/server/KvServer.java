@@ -498,7 +498,11 @@ public final class KvServer implements AutoCloseable {
         GrpcServiceSet services = apis.services();
         V2Api v2 = resources.register(apis.createV2(network, peerStatistics));
         GrpcServerConfig grpc = apis.createGrpc(
-                observers.waiting().hub(), console, diagnostics.monitor().timeline(), accounts, log);
+                apis.startAvailabilityChecks(observers.waiting(), v2),
+                console,
+                diagnostics.monitor().timeline(),
+                accounts,
+                log);
         InProcessGrpcServer inProcessServer = clientResources.register(new InProcessGrpcServer(grpc));
         Monitoring monitoring = new Monitoring(
                 health,

@@ -178,7 +178,12 @@ public final class LockWaiters implements ChangeBatchListener {
     /** Fails all current and future waits with STOPPED. */
     public void stop() {
         isStopped = true;
-        allWaits().forEach(wait -> wait.fail(EtcdError.STOPPED));
+        endAll(EtcdError.STOPPED);
+    }
+
+    /** Fails all current waits. */
+    public void endAll(EtcdError why) {
+        allWaits().forEach(wait -> wait.fail(why));
     }
 
     private void wake(List<Set<Sleeper>> groups) {

@@ -164,6 +164,7 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
 
     /** Ends all open streams. New ones can still be opened. */
     public void endAll(EtcdError why) {
+        reconnectDeadline = context.nanoClock().getAsLong() + RECONNECT_NANOS;
         post(target -> target.endAll(why));
     }
 

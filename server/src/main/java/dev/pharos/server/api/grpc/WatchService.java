@@ -47,9 +47,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     /** Replaces the generated handler, because the stream depends on the metadata of the call. */
     private ServerCall.Listener<WatchRequest> openWatchStream(
             ServerCall<WatchRequest, EncodedMessage> call, Metadata headers) {
-        LeaderRequirement need = ClientMetadataInterceptor.wantsLeader(headers)
-                ? LeaderRequirement.NEEDED
-                : LeaderRequirement.NOT_NEEDED;
+        LeaderRequirement need =
+                AvailabilityInterceptor.wantsLeader(headers) ? LeaderRequirement.NEEDED : LeaderRequirement.NOT_NEEDED;
         WatchCall watch = new WatchCall(call, origin);
         String address = ClientCredentials.current().address();
         try {

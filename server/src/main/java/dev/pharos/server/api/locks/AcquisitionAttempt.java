@@ -2,6 +2,7 @@ package dev.pharos.server.api.locks;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.server.api.locks.LockQueueKeys.QueuedKey;
 import dev.pharos.wire.error.EtcdError;
@@ -10,6 +11,7 @@ import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import io.grpc.SynchronizationContext;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each contender puts a key under a prefix; the oldest key by create revision holds the lock or leads. A contender
  * waits only for the key right before its own, so that a release wakes one contender and not all of them, and its own
  * key, so that it notices when its lease expires. If the attempt fails or is canceled before its turn, it deletes its
- * key.
+ * key, unless this member has ended the wait so that the caller continues on another member.
  *
  * <p>Nothing blocks. The steps run one at a time in a synchronization context, on the threads that deliver the
  * responses, so the fields need no lock.
@@ -164,6 +166,13 @@ final class AcquisitionAttempt {
         }
         if (queuedKey == null) {
             enqueuing.whenComplete((enqueued, ignored) -> outcome.completeExceptionally(failure));
+        } else if (KvOperations.errorOf(failure).equals(Optional.of(EtcdError.TIMEOUT_WAITING_FOR_APPLY))) {
+            // A retry on another member finds the key of the caller's lease. A late deletion would then take its lock
+            // away.
+            if (entry.lease() == 0) {
+                deleteKey(queuedKey);
+            }
+            outcome.completeExceptionally(failure);
         } else {
             deleteKey(queuedKey).whenComplete((deleted, ignored) -> outcome.completeExceptionally(failure));
         }

@@ -31,10 +31,13 @@ public final class CoordinationErrorMapper {
         return withCode(status).asRuntimeException();
     }
 
-    /** Changes the code of the errors that etcd's Go client knows; other errors stay as they are. */
+    /**
+     * Changes the code of the errors that etcd's Go client knows. The error with which a member sends its waiters to
+     * another member stays retryable.
+     */
     private static Status withCode(Status status) {
         return EtcdError.withMessage(status.getDescription())
-                .filter(EtcdError::knownToGoClient)
+                .filter(error -> error.knownToGoClient() && error != EtcdError.TIMEOUT_WAITING_FOR_APPLY)
                 .map(error -> Status.UNKNOWN.withDescription(error.message()))
                 .orElse(status);
     }

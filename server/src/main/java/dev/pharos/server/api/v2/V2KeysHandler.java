@@ -202,6 +202,10 @@ final class V2KeysHandler implements V2Api.Handler {
 
     void endWatches() {
         isStopping = true;
+        endCurrentWatches();
+    }
+
+    void endCurrentWatches() {
         watches.forEach(watch -> watch.call.exchange().executor().execute(watch::end));
     }
 

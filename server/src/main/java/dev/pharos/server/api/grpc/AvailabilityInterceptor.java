@@ -1,0 +1,128 @@
+package dev.pharos.server.api.grpc;
+
+import dev.pharos.wire.error.ErrorExplanation;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CallHeaders;
+import dev.pharos.wire.internal.Rpc;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Rejects calls and ends streams while this member has no leader or is stalled, so that their clients move to another
+ * member. Without a leader, only the calls that require one are affected, as in etcd. Watch streams are not tracked:
+ * the watch hub ends them itself, and they send too many messages for one more wrapper.
+ */
+public final class AvailabilityInterceptor implements ServerInterceptor {
+    /** Clients retry after this error. After {@code NO_LEADER}, etcd's Go client would give up its watches and leases. */
+    public static final EtcdError STALLED = EtcdError.TIMEOUT_WAITING_FOR_APPLY;
+
+    private final BooleanSupplier hasLeader;
+    private final BooleanSupplier isStalled;
+
+    /** The open streams and waiting reads, and whether each of them requires a leader. */
+    private final Map<TerminableCall<?, ?>, Boolean> open = new ConcurrentHashMap<>();
+
+    public AvailabilityInterceptor(BooleanSupplier hasLeader, BooleanSupplier isStalled) {
+        this.hasLeader = hasLeader;
+        this.isStalled = isStalled;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        Rpc rpc = Rpc.of(call.getMethodDescriptor());
+        boolean isUnary = call.getMethodDescriptor().getType().serverSendsOneMessage();
+        boolean wantsLeader = wantsLeader(headers);
+        if (wantsLeader && !hasLeader.getAsBoolean()) {
+            return reject(call, EtcdError.NO_LEADER.toException());
+        }
+        if (isStalled.getAsBoolean() && (wantsLeader || !mayBeLocal(rpc))) {
+            // Clients know from NO_LEADER that a write was not applied.
+            return reject(
+                    call,
+                    ErrorExplanation.attach(
+                            (isUnary ? EtcdError.NO_LEADER : STALLED).toStatus(),
+                            "the member cannot keep up with its leader; use another member"));
+        }
+        boolean isLongLived = isUnary ? rpc.isWaitingRead() : rpc != Rpc.WATCH;
+        return isLongLived && (wantsLeader || !mayBeLocal(rpc))
+                ? track(new TerminableCall<>(call), headers, next)
+                : next.startCall(call, headers);
+    }
+
+    static boolean wantsLeader(Metadata headers) {
+        return CallHeaders.isSet(headers, CallHeaders.HAS_LEADER);
+    }
+
+    /** Returns whether some requests of a method, such as serializable reads, need no current state. */
+    private static boolean mayBeLocal(Rpc rpc) {
+        return switch (rpc) {
+            case RANGE, RANGE_STREAM, TXN, MEMBER_LIST, MULTIPLEX -> true;
+            default -> rpc.has(Rpc.Trait.LOCAL);
+        };
+    }
+
+    private static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, StatusRuntimeException error) {
+        call.close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+        return new ServerCall.Listener<>() {};
+    }
+
+    private <Q, A> ServerCall.Listener<Q> track(
+            TerminableCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        open.put(call, wantsLeader(headers));
+        try {
+            return new TrackedListener<>(call, next.startCall(call, headers));
+        } catch (RuntimeException failure) {
+            open.remove(call);
+            throw failure;
+        }
+    }
+
+    /** Ends the calls that require a leader. Any thread. */
+    public void leaderLost() {
+        open.forEach((call, wantsLeader) -> {
+            if (wantsLeader) {
+                call.end(EtcdError.NO_LEADER.toStatus(), new Metadata());
+            }
+        });
+    }
+
+    /** Ends all tracked calls. Any thread. */
+    public void stalled() {
+        open.keySet().forEach(call -> call.end(STALLED.toStatus(), new Metadata()));
+    }
+
+    /** Removes a call from the tracked streams when it ends. If it was ended here, the service sees a cancellation. */
+    private final class TrackedListener<Q> extends SimpleForwardingServerCallListener<Q> {
+        private final TerminableCall<Q, ?> call;
+
+        TrackedListener(TerminableCall<Q, ?> call, ServerCall.Listener<Q> service) {
+            super(service);
+            this.call = call;
+        }
+
+        @Override
+        public void onComplete() {
+            open.remove(call);
+            if (call.isEnded()) {
+                super.onCancel();
+            } else {
+                super.onComplete();
+            }
+        }
+
+        @Override
+        public void onCancel() {
+            open.remove(call);
+            super.onCancel();
+        }
+    }
+}
