@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.Tenant;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FairBudgetTest {
@@ -118,5 +122,45 @@ class FairBudgetTest {
                 .isInstanceOf(RejectedExecutionException.class);
         thread.forEach(Runnable::run);
         assertThat(order).containsExactly("greedy", "modest", "greedy", "greedy");
+    }
+
+    @Test
+    void concurrent_accounts_leave_nothing_behind() throws InterruptedException {
+        FairBudget part = new FairBudget(budget, CAPACITY, 0, tenant -> {});
+        AtomicInteger uncounted = new AtomicInteger();
+        List<Thread> threads = Stream.generate(() -> new Thread(() -> {
+                    for (int i = 0; i < 50_000; i++) {
+                        try (Account account = part.open(user("a"), i % 2).evictableBy(() -> {})) {
+                            account.charge(STEP);
+                            account.moveTo(user("b"));
+                            account.charge(STEP);
+                            uncounted.addAndGet(account.tenantBytes() < 2 * STEP ? 1 : 0);
+                            budget.evictDownTo(3 * STEP);
+                        }
+                    }
+                }))
+                .limit(4)
+                .toList();
+        threads.forEach(Thread::start);
+        for (Thread thread : threads) {
+            thread.join();
+        }
+
+        assertThat(uncounted).hasValue(0);
+        assertThat(budget.usedBytes()).isZero();
+        assertThat(fill(part.open(user("b")))).isBetween(0.65, 0.66);
+    }
+
+    @Test
+    void a_small_charge_does_not_wait_for_the_lock_of_the_budget() {
+        synchronized (budget) {
+            assertThat(CompletableFuture.supplyAsync(() -> {
+                        try (Account account = budget.open(user("a"), 1).evictableBy(() -> {})) {
+                            return account.tryCharge(STEP) && !account.isOverdrawn();
+                        }
+                    }))
+                    .succeedsWithin(Duration.ofSeconds(30))
+                    .isEqualTo(true);
+        }
     }
 }

@@ -1,14 +1,15 @@
 package dev.pharos.wire.internal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +37,10 @@ import org.jspecify.annotations.Nullable;
  * Tenants still get their minimum share during that time, or anyone could have all calls rejected by sending incomplete
  * requests. Together, they can add at most 1/32 of the capacity in this way.
  *
- * <p><b>State.</b> The shares form a tree: the budget, its tenants, their connections. A share exists only while it
- * holds something, so idle tenants cost nothing. One lock covers a pool and all its budgets, because a charge must be
- * added to both trees atomically. Eviction actions and rejection callbacks run without the lock.
+ * <p><b>State.</b> The shares form a tree of atomic counters: the budget, its tenants, their connections. A share exists
+ * only while it holds something, so idle tenants cost nothing. A small charge takes no lock except that of its own
+ * account. Threads that make such charges at the same moment can therefore exceed a limit by one charge each. Eviction
+ * actions and rejection callbacks run without a lock.
  */
 public final class FairBudget {
     private static final int RESERVE_DIVISOR = 8;
@@ -46,24 +48,35 @@ public final class FairBudget {
     private static final int ANONYMOUS_DIVISOR = 16;
     private static final int OVERDRAFT_DIVISOR = 32;
 
-    /** Guards the shares and accounts of a pool and of all its budgets. */
+    /** Larger charges are admitted one at a time. */
+    private static final long MAX_CONCURRENT_CHARGE_BYTES = 64 * 1024;
+
+    /** The count of a share that has become empty and is leaving the tree. */
+    private static final long REMOVED = -1;
+
+    /** Orders the large charges and the evictions of a pool and of all its budgets. Taken before an account's lock. */
     private final Object lock;
 
     private final @Nullable FairBudget pool;
-    private final Share root;
+    private final Share root = new Share(null, this);
     private final Consumer<Tenant> onRejection;
 
     /** The minimum share of each tenant of a pool; 0 for other budgets. */
     private final long minShareBytes;
 
-    /** The accounts that hold memory and can free it, oldest first. A pool lists the accounts of all its budgets. */
-    private final Set<Account> evictable = new LinkedHashSet<>();
+    /** The accounts that hold memory and can free it. A pool and its budgets have the same set. */
+    private final Set<Account> evictable;
+
+    /** The part of the used bytes that is about to be freed. */
+    private final AtomicLong evictedBytes = new AtomicLong();
 
     /** What all tenants hold within their minimum shares. */
-    private long guaranteedBytes;
+    private final AtomicLong guaranteedBytes = new AtomicLong();
 
     /** The value of {@link #guaranteedBytes} when the pool was last within its capacity. */
-    private long guaranteedBytesBeforeOverdraft;
+    private volatile long guaranteedBytesBeforeOverdraft;
+
+    private volatile long capacityBytes;
 
     /** Creates a budget without a parent, for memory outside the heap or within a part of a memory plan. */
     public FairBudget(long capacityBytes) {
@@ -72,10 +85,11 @@ public final class FairBudget {
 
     public FairBudget(@Nullable FairBudget pool, long capacityBytes, long minShareBytes, Consumer<Tenant> onRejection) {
         this.lock = pool == null ? this : pool.lock;
+        this.evictable = pool == null ? ConcurrentHashMap.newKeySet() : pool.evictable;
         this.pool = pool;
+        this.capacityBytes = capacityBytes;
         this.minShareBytes = minShareBytes;
         this.onRejection = onRejection;
-        this.root = new Share(null, this, capacityBytes);
     }
 
     /** Returns an account for callers that need no limit. */
@@ -94,17 +108,16 @@ public final class FairBudget {
     }
 
     public long capacityBytes() {
-        return root.maxBytes;
+        return capacityBytes;
     }
 
-    public void resize(long capacityBytes) {
-        root.maxBytes = capacityBytes;
+    public void resize(long newCapacityBytes) {
+        capacityBytes = newCapacityBytes;
     }
 
     /** Returns the largest single charge of a connection, while nothing else is charged. */
     public long maxChargeBytes() {
-        long share = withoutReserve(root.maxBytes) / 4 * 3;
-        return withoutReserve(share);
+        return withoutReserve(withoutReserve(capacityBytes) / 4 * 3);
     }
 
     private static long withoutReserve(long bytes) {
@@ -112,9 +125,64 @@ public final class FairBudget {
     }
 
     public long usedBytes() {
-        synchronized (lock) {
-            return root.heldBytes;
+        return heldBy(root);
+    }
+
+    private static long heldBy(@Nullable Share share) {
+        return share == null ? 0 : Math.max(0, share.held.get());
+    }
+
+    /** Returns the key of the share that competes with those of the other tenants. */
+    private static Object groupOf(Tenant tenant) {
+        return tenant.isAnonymous() || tenant.kind() == Tenant.Kind.UNIDENTIFIED ? tenant.kind() : tenant;
+    }
+
+    /** Returns the keys of the shares that are charged for a tenant, from the top of the tree down. */
+    private static Object[] pathOf(Tenant tenant, @Nullable Object connection) {
+        if (groupOf(tenant) instanceof Tenant.Kind group) {
+            return connection == null ? new Object[] {group, tenant} : new Object[] {group, tenant, connection};
         }
+        return connection == null ? new Object[] {tenant} : new Object[] {tenant, connection};
+    }
+
+    /** Returns whether all shares on a path have room. With 0 bytes, the excess of other tenants is ignored. */
+    private boolean hasRoom(Object[] path, long bytes) {
+        Share share = root;
+        long limit = capacityBytes;
+        boolean hasRoom = bytes == 0 || usedBytes() + bytes <= limit;
+        for (int level = 0; level < path.length; level++) {
+            long ofParent = heldBy(share);
+            share = share == null ? null : share.children.get(path[level]);
+            long own = heldBy(share);
+            long others = Math.max(0, ofParent - own);
+            boolean hasMinimum = level == 0 && minShareBytes > 0;
+            long least = hasMinimum
+                    ? Math.max(minShareBytes, (limit - limit / OVERDRAFT_DIVISOR - others) / 4)
+                    : limit / SMALL_DIVISOR;
+            long most = path[level] == Tenant.Kind.ANONYMOUS ? limit / ANONYMOUS_DIVISOR : Long.MAX_VALUE;
+            long left = withoutReserve(limit) - others;
+            limit = Math.min(most, Math.max(least, left - left / 4));
+            long allowed = own == 0 ? Math.max(limit, Math.min(most, left)) : limit;
+            hasRoom = own + bytes <= allowed && (hasRoom || (hasMinimum && fitsInMinimum(own, bytes)));
+        }
+        return hasRoom;
+    }
+
+    /** If small tenants fill the pool themselves, an overdraft would only evict one of them for another. */
+    private boolean fitsInMinimum(long own, long bytes) {
+        long limit = Math.min(
+                withoutReserve(capacityBytes), guaranteedBytesBeforeOverdraft + capacityBytes / OVERDRAFT_DIVISOR);
+        return own + bytes <= minShareBytes && guaranteedBytes.get() + bytes <= limit;
+    }
+
+    /** Adds the first bytes of an account, and returns its share. Parents come first, so that they stay in the tree. */
+    private Share enter(Object[] path, long bytes) {
+        Share share = root;
+        share.held.addAndGet(bytes);
+        for (Object key : path) {
+            share = share.enterChild(key, bytes);
+        }
+        return share;
     }
 
     /**
@@ -123,21 +191,26 @@ public final class FairBudget {
      * that hold no more than their minimum are spared unless the capacity is exceeded.
      */
     public void evictDownTo(long limitBytes) {
+        if (remainingBytes() > limitBytes) {
+            chooseEvictions(limitBytes).forEach(FairBudget::evict);
+        }
+    }
+
+    private long remainingBytes() {
+        return usedBytes() - evictedBytes.get();
+    }
+
+    private List<Runnable> chooseEvictions(long limitBytes) {
         List<Runnable> actions = new ArrayList<>();
         synchronized (lock) {
-            if (root.remainingBytes() <= limitBytes) {
-                return;
-            }
-            long goal = limitBytes - limitBytes / RESERVE_DIVISOR;
-            for (Account account : inOrderOfEviction()) {
-                boolean isSmall = groupOf(account.tenant).remainingBytes() <= minShareBytes;
-                if (root.remainingBytes() <= (isSmall ? root.maxBytes : goal)) {
+            for (Victim victim : remainingBytes() > limitBytes ? inOrderOfEviction() : List.<Victim>of()) {
+                if (remainingBytes() <= (victim.rank() <= minShareBytes ? capacityBytes : withoutReserve(limitBytes))) {
                     break;
                 }
-                actions.add(account.markEvicted());
+                victim.account().markEvicted().ifPresent(actions::add);
             }
         }
-        actions.forEach(FairBudget::evict);
+        return actions;
     }
 
     /** The caller is often a timer, which an exception would stop. */
@@ -149,114 +222,85 @@ public final class FairBudget {
         }
     }
 
-    private List<Account> inOrderOfEviction() {
-        List<Account> largestFirst = new ArrayList<>(evictable);
-        Collections.reverse(largestFirst);
-        largestFirst.sort(Comparator.comparingLong(account -> -account.heldBytes));
-        return ranked(ranked(largestFirst, this::shareOf), this::groupOf);
+    /** An evictable account at one moment. Those with a higher rank are evicted first. */
+    private record Victim(Account account, long bytes, boolean isEvicted, long rank) {}
+
+    private List<Victim> inOrderOfEviction() {
+        List<Victim> largestAndNewestFirst = evictable.stream()
+                .filter(account -> pool == null || account.budget() == this)
+                .map(Account::asVictim)
+                .sorted(Comparator.comparing(Victim::isEvicted)
+                        .thenComparingLong(Victim::bytes)
+                        .thenComparingLong(Victim::rank)
+                        .reversed())
+                .toList();
+        return ranked(ranked(largestAndNewestFirst, tenant -> pathOf(tenant, null)), tenant ->
+                new Object[] {groupOf(tenant)});
     }
 
-    /** Orders accounts by what their share still holds when the accounts before them have been evicted. */
-    private List<Account> ranked(List<Account> accounts, Function<Tenant, Share> shares) {
-        record Ranked(Account account, long rank) {}
+    /** Ranks accounts by what their share still holds when the accounts before them have been evicted. */
+    private List<Victim> ranked(List<Victim> victims, Function<Tenant, Object[]> paths) {
         Map<Share, Long> left = new HashMap<>();
-        List<Ranked> ranked = new ArrayList<>();
-        for (Account account : accounts) {
-            Share share = shares.apply(account.tenant);
-            long rank = left.computeIfAbsent(share, Share::remainingBytes);
-            left.put(share, rank - account.heldBytes);
-            ranked.add(new Ranked(account, rank));
+        List<Victim> ranked = new ArrayList<>();
+        for (Victim victim : victims) {
+            Share share = root;
+            for (Object key : paths.apply(victim.account().tenant)) {
+                share = share == null ? null : share.children.get(key);
+            }
+            if (share != null) {
+                long rank = left.computeIfAbsent(share, FairBudget::heldBy);
+                left.put(share, rank - victim.bytes());
+                ranked.add(new Victim(victim.account(), victim.bytes(), victim.isEvicted(), rank));
+            }
         }
-        ranked.sort(Comparator.comparingLong(each -> -each.rank()));
-        return ranked.stream().map(Ranked::account).toList();
+        ranked.sort(Comparator.comparingLong(Victim::rank).reversed());
+        return ranked;
     }
 
-    /** Returns the share that competes with those of the other tenants. */
-    private Share groupOf(Tenant tenant) {
-        return root.child(isGrouped(tenant) ? tenant.kind() : tenant);
-    }
-
-    private static boolean isGrouped(Tenant tenant) {
-        return tenant.isAnonymous() || tenant.kind() == Tenant.Kind.UNIDENTIFIED;
-    }
-
-    /** The caller must call {@link Share#add} on the result, even with 0, so that an empty share is removed. */
-    private Share shareOf(Tenant tenant) {
-        return isGrouped(tenant) ? groupOf(tenant).child(tenant) : groupOf(tenant);
-    }
-
-    /** The memory that a tenant or a connection holds. A share exists only while it is not empty. */
+    /** The memory that a tenant or a connection holds. */
     private final class Share {
         final @Nullable Share parent;
         final Object key;
-        final Map<Object, Share> children = new HashMap<>();
-        volatile long maxBytes;
-        long heldBytes;
+        final Map<Object, Share> children = new ConcurrentHashMap<>(2);
+        final AtomicLong held = new AtomicLong();
 
-        /** The part of the held bytes that is about to be freed. */
-        long evictedBytes;
-
-        Share(@Nullable Share parent, Object key, long maxBytes) {
+        Share(@Nullable Share parent, Object key) {
             this.parent = parent;
             this.key = key;
-            this.maxBytes = maxBytes;
         }
 
-        Share child(Object childKey) {
-            return children.computeIfAbsent(childKey, absent -> new Share(this, childKey, Long.MAX_VALUE));
-        }
-
-        long remainingBytes() {
-            return heldBytes - evictedBytes;
-        }
-
-        long limit(boolean isFirstCharge) {
-            if (parent == null) {
-                return maxBytes;
-            }
-            long all = parent.limit(false);
-            long left = withoutReserve(all) - (parent.heldBytes - heldBytes);
-            long least = all / SMALL_DIVISOR;
-            if (hasMinimum()) {
-                least = Math.max(minShareBytes, (all - all / 32 - (parent.heldBytes - heldBytes)) / 4);
-            }
-            long limit = Math.max(least, isFirstCharge ? left : left - left / 4);
-            return key == Tenant.Kind.ANONYMOUS ? Math.min(limit, all / ANONYMOUS_DIVISOR) : limit;
-        }
-
-        boolean hasRoom(long bytes) {
-            return heldBytes + bytes <= limit(heldBytes == 0)
-                    && (parent == null || parent.hasRoom(bytes) || fitsInMinimum(bytes));
-        }
-
-        /** If small tenants fill the pool themselves, an overdraft would only evict one of them for another. */
-        private boolean fitsInMinimum(long bytes) {
-            long all = root.maxBytes;
-            long limit = Math.min(withoutReserve(all), guaranteedBytesBeforeOverdraft + all / OVERDRAFT_DIVISOR);
-            return hasMinimum() && heldBytes + bytes <= minShareBytes && guaranteedBytes + bytes <= limit;
-        }
-
-        private boolean hasMinimum() {
-            return parent == root && minShareBytes > 0;
-        }
-
-        boolean isOverdrawn() {
-            return parent != null && (heldBytes > limit(false) || parent.isOverdrawn());
-        }
-
-        void add(long bytes, long evicted) {
-            if (hasMinimum()) {
-                guaranteedBytes += Math.min(heldBytes + bytes, minShareBytes) - Math.min(heldBytes, minShareBytes);
-            }
-            heldBytes += bytes;
-            evictedBytes += evicted;
-            if (parent != null) {
-                if (heldBytes == 0) {
-                    parent.children.remove(key);
+        Share enterChild(Object childKey, long bytes) {
+            while (true) {
+                Share child = children.computeIfAbsent(childKey, absent -> new Share(this, absent));
+                long before = child.held.get();
+                if (before == REMOVED) {
+                    children.remove(childKey, child);
+                } else if (child.held.compareAndSet(before, before + bytes)) {
+                    child.countGuarantee(before, before + bytes);
+                    return child;
                 }
-                parent.add(bytes, evicted);
-            } else if (heldBytes <= maxBytes) {
-                guaranteedBytesBeforeOverdraft = guaranteedBytes;
+            }
+        }
+
+        /** The caller must hold bytes of this share, which keeps the share and its parents in the tree. */
+        void add(long bytes) {
+            long after = held.addAndGet(bytes);
+            if (parent != null) {
+                if (after == 0 && held.compareAndSet(0, REMOVED)) {
+                    parent.children.remove(key, this);
+                }
+                parent.add(bytes);
+                countGuarantee(after - bytes, after);
+            }
+        }
+
+        private void countGuarantee(long before, long after) {
+            if (minShareBytes > 0 && parent == root) {
+                long guaranteed =
+                        guaranteedBytes.addAndGet(Math.min(after, minShareBytes) - Math.min(before, minShareBytes));
+                if (usedBytes() <= capacityBytes) {
+                    guaranteedBytesBeforeOverdraft = guaranteed;
+                }
             }
         }
     }
@@ -266,12 +310,22 @@ public final class FairBudget {
         private final @Nullable Object connection;
         private volatile Tenant tenant;
         private volatile @Nullable Runnable eviction;
-        private @Nullable Share share;
-        private @Nullable Share shareOfPool;
+
+        /** The shares of the budget and of its pool; empty while the account holds nothing. */
+        @GuardedBy("this")
+        private List<Share> shares = List.of();
+
+        @GuardedBy("this")
         private long heldBytes;
-        private boolean isListed;
+
+        /** Only orders the evictions. */
+        @GuardedBy("this")
+        private long heldSinceNanos;
+
+        @GuardedBy("this")
         private boolean isEvicted;
-        private boolean isClosed;
+
+        private volatile boolean isClosed;
 
         private Account(Tenant tenant, @Nullable Object connection) {
             this.tenant = tenant;
@@ -282,48 +336,75 @@ public final class FairBudget {
             return tenant;
         }
 
-        /** The caller must then call {@link #add}, even with 0, so that empty shares are removed. */
-        private Share share() {
-            if (share == null) {
-                share = connection == null ? shareOf(tenant) : shareOf(tenant).child(connection);
-                shareOfPool = pool == null ? null : pool.shareOf(tenant);
-            }
-            return share;
+        private FairBudget budget() {
+            return FairBudget.this;
         }
 
-        private void add(long bytes) {
-            long counted = isClosed ? 0 : bytes;
-            addToShares(counted, isEvicted ? counted : 0);
-            heldBytes += counted;
+        /** Charges for memory that is already in use, even if the charge exceeds the share. */
+        public synchronized void charge(long bytes) {
+            long change = isClosed ? 0 : Math.max(bytes, -heldBytes);
+            if (change == 0) {
+                return;
+            }
             if (heldBytes == 0) {
-                share = null;
-                shareOfPool = null;
+                enterShares(change);
+            } else {
+                for (Share share : shares) {
+                    share.add(change);
+                }
+            }
+            heldBytes += change;
+            if (isEvicted) {
+                countEvicted(change);
+            }
+            if (heldBytes == 0) {
+                shares = List.of();
                 isEvicted = false;
-            }
-            setListed(heldBytes > 0 && eviction != null && !isEvicted);
-        }
-
-        private void addToShares(long bytes, long evicted) {
-            share().add(bytes, evicted);
-            if (shareOfPool != null) {
-                shareOfPool.add(bytes, evicted);
-            }
-        }
-
-        private void setListed(boolean listed) {
-            if (listed != isListed) {
-                isListed = listed;
-                for (FairBudget budget = FairBudget.this; budget != null; budget = budget.pool) {
-                    boolean unused = listed ? budget.evictable.add(this) : budget.evictable.remove(this);
+                if (eviction != null) {
+                    evictable.remove(this);
                 }
             }
         }
 
-        private Runnable markEvicted() {
-            isEvicted = true;
-            setListed(false);
-            addToShares(0, heldBytes);
-            return Objects.requireNonNull(eviction);
+        @GuardedBy("this")
+        private void enterShares(long bytes) {
+            Share own = enter(pathOf(tenant, connection), bytes);
+            shares = pool == null ? List.of(own) : List.of(own, pool.enter(pathOf(tenant, null), bytes));
+            if (eviction != null) {
+                heldSinceNanos = System.nanoTime();
+                evictable.add(this);
+            }
+        }
+
+        public void release(long bytes) {
+            charge(-bytes);
+        }
+
+        /** Charges some bytes if the share has room for them. */
+        public boolean tryCharge(long bytes) {
+            synchronized (bytes > MAX_CONCURRENT_CHARGE_BYTES ? lock : this) {
+                if (isClosed || fits(bytes)) {
+                    charge(bytes);
+                    return true;
+                }
+            }
+            onRejection.accept(tenant);
+            return false;
+        }
+
+        private boolean fits(long bytes) {
+            return hasRoom(pathOf(tenant, connection), bytes)
+                    && (pool == null || pool.hasRoom(pathOf(tenant, null), bytes));
+        }
+
+        /** Whether the tenant or the connection holds more than its share. The excess of other tenants is ignored. */
+        public boolean isOverdrawn() {
+            return !fits(0);
+        }
+
+        /** Returns what the tenant holds of this budget, together with those that count as the same tenant. */
+        public long tenantBytes() {
+            return heldBy(root.children.get(groupOf(tenant)));
         }
 
         /**
@@ -342,86 +423,53 @@ public final class FairBudget {
             return this;
         }
 
+        private synchronized Victim asVictim() {
+            return new Victim(this, heldBytes, isEvicted, heldSinceNanos);
+        }
+
+        private synchronized Optional<Runnable> markEvicted() {
+            if (isEvicted || heldBytes == 0 || eviction == null) {
+                return Optional.empty();
+            }
+            isEvicted = true;
+            countEvicted(heldBytes);
+            return Optional.ofNullable(eviction);
+        }
+
+        private void countEvicted(long bytes) {
+            evictedBytes.addAndGet(bytes);
+            if (pool != null) {
+                pool.evictedBytes.addAndGet(bytes);
+            }
+        }
+
         /** Reports that an eviction cannot free the memory of this account, so that others are evicted in its place. */
-        public void stopEviction() {
-            synchronized (lock) {
-                eviction = null;
-                addToShares(0, isEvicted ? -heldBytes : 0);
-                isEvicted = false;
-                add(0);
-            }
-        }
-
-        /** Charges some bytes if the share has room for them. */
-        public boolean tryCharge(long bytes) {
-            boolean hasRoom;
-            synchronized (lock) {
-                hasRoom = isClosed || (share().hasRoom(bytes) && (shareOfPool == null || shareOfPool.hasRoom(bytes)));
-                add(hasRoom ? bytes : 0);
-            }
-            if (!hasRoom) {
-                onRejection.accept(tenant);
-            }
-            return hasRoom;
-        }
-
-        /** Charges for memory that is already in use, even if the charge exceeds the share. */
-        public void charge(long bytes) {
-            synchronized (lock) {
-                add(bytes);
-            }
-        }
-
-        public void release(long bytes) {
-            charge(-bytes);
-        }
-
-        /** Whether the tenant or the connection holds more than its share. The excess of other tenants is ignored. */
-        public boolean isOverdrawn() {
-            synchronized (lock) {
-                boolean isOverdrawn = share().isOverdrawn() || (shareOfPool != null && shareOfPool.isOverdrawn());
-                add(0);
-                return isOverdrawn;
-            }
-        }
-
-        /** Returns what the tenant holds of this budget, together with those that count as the same tenant. */
-        public long tenantBytes() {
-            synchronized (lock) {
-                Share group = groupOf(tenant);
-                // Removes the share again if it is empty.
-                group.add(0, 0);
-                return group.heldBytes;
-            }
+        public synchronized void stopEviction() {
+            eviction = null;
+            evictable.remove(this);
+            countEvicted(isEvicted ? -heldBytes : 0);
+            isEvicted = false;
         }
 
         /** Transfers the current and all future charges of this account to another tenant. */
-        public void moveTo(Tenant other) {
-            synchronized (lock) {
-                long bytes = heldBytes;
-                boolean wasEvicted = isEvicted;
-                add(-bytes);
-                tenant = other;
-                isEvicted = wasEvicted;
-                add(bytes);
-            }
+        public synchronized void moveTo(Tenant other) {
+            long bytes = heldBytes;
+            boolean wasEvicted = isEvicted;
+            release(bytes);
+            tenant = other;
+            isEvicted = wasEvicted;
+            charge(bytes);
         }
 
         public boolean isClosed() {
-            synchronized (lock) {
-                return isClosed;
-            }
+            return isClosed;
         }
 
         /** Releases all that the account holds. */
         @Override
-        public void close() {
-            synchronized (lock) {
-                if (heldBytes != 0) {
-                    add(-heldBytes);
-                }
-                isClosed = true;
-            }
+        public synchronized void close() {
+            release(heldBytes);
+            isClosed = true;
         }
     }
 }
