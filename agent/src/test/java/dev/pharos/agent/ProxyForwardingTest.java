@@ -120,37 +120,6 @@ final class ProxyForwardingTest {
         };
     }
 
-    @Test
-    void every_way_to_abandon_a_call_counts_against_the_limit_on_resets() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(folder);
-                TestProxy proxy = TestProxy.start(cluster.endpoint());
-                RawClient local = RawClient.connect(proxy.endpoint())) {
-            LockRequest.Builder lock = LockRequest.newBuilder().setName(bytes("lock"));
-            LockGrpc.newBlockingStub(local.channel())
-                    .lock(lock.setLease(local.grant()).build());
-            assertThatThrownBy(() -> local.put("", "no key")).hasMessageStartingWith("INVALID_ARGUMENT");
-            assertThat(proxy.metric("cluster_resets_total")).isZero();
-
-            local.watch(prefix("a")).cancel();
-            proxy.awaitMetric("cluster_resets_total", 1);
-
-            var unknown = new RawClient.RawStream<>(
-                    local.channel(),
-                    WatchGrpc.getWatchMethod().toBuilder()
-                            .setFullMethodName("unknown/Method")
-                            .build());
-            assertThatThrownBy(unknown::next).hasMessageStartingWith("UNIMPLEMENTED");
-            proxy.awaitMetric("cluster_resets_total", 2);
-
-            LockRequest contender = lock.setLease(local.grant()).build();
-            assertThatThrownBy(() -> LockGrpc.newBlockingStub(local.channel())
-                            .withDeadlineAfter(2, TimeUnit.SECONDS)
-                            .lock(contender))
-                    .isInstanceOf(StatusRuntimeException.class);
-            proxy.awaitMetric("cluster_resets_total", 3);
-        }
-    }
-
     /** A member that throttled the agent's connection would need more than two minutes for these requests. */
     @Test
     @Timeout(60)

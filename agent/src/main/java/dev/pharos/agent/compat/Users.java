@@ -1,6 +1,5 @@
 package dev.pharos.agent.compat;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.repeat;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -13,7 +12,7 @@ import dev.pharos.client.Credentials;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.rpc.AuthRpc;
-import dev.pharos.runtime.budget.FairQueue;
+import dev.pharos.runtime.budget.LoginQueue;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.Tenant;
@@ -28,12 +27,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -190,7 +188,13 @@ final class Users implements AutoCloseable {
         }
         CompletableFuture<User> first = pending.get(token);
         if (first == null) {
-            first = logins.submit(token.substring(0, token.indexOf(':')), address, () -> logInFirstTime(token))
+            // A local process can use any loopback address, so they all count as one.
+            String client = address.name().startsWith("127.") ? "loopback" : address.name();
+            first = logins.submit(token.substring(0, token.indexOf(':')), token, client, () -> logInFirstTime(token))
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                            CompletionCause.of(failure) instanceof RejectedExecutionException busy
+                                    ? new HttpStatusException(429, String.valueOf(busy.getMessage()))
+                                    : failure))
                     .whenComplete((user, failure) -> pending.remove(token));
             var unused = pending.put(token, first);
         }
@@ -344,68 +348,6 @@ final class Users implements AutoCloseable {
             T now = known;
             listener.accept(now);
             result.complete(now);
-        }
-    }
-
-    /**
-     * Throttles the logins of callers. The members block an address that sends more than five wrong passwords per
-     * second, or more than one for the same name, and all callers share the agent's address with the agent itself.
-     * Therefore only a few logins run concurrently, at most one per name, and a failed login holds its slot for a
-     * second.
-     *
-     * <p>Addresses take turns. The newest login of an address comes first, so a burst of guesses does not delay later
-     * logins. Belongs to the event loop.
-     */
-    static final class LoginQueue {
-        private static final int MAX_RUNNING = 4;
-        private static final int MAX_WAITING = 200;
-        private static final long PAUSE_MILLIS = 1000;
-        private static final long WAIT_SECONDS = 5;
-
-        private final ScheduledExecutorService loop;
-        private final FairQueue<String, Attempt> waiting = new FairQueue<>();
-        private final Set<String> running = new HashSet<>();
-
-        private record Attempt(String name, CompletableFuture<Void> turn) {}
-
-        LoginQueue(ScheduledExecutorService loop) {
-            this.loop = loop;
-        }
-
-        /** @param login must complete on the event loop */
-        <T> CompletableFuture<T> submit(String name, Tenant client, Supplier<CompletableFuture<T>> login) {
-            // A local process can use any loopback address, so they all count as one.
-            String address = client.name().startsWith("127.") ? "loopback" : client.name();
-            Attempt attempt = new Attempt(name, new CompletableFuture<>());
-            waiting.addFirst(address, attempt, MAX_WAITING).ifPresent(oldest -> reject(address, oldest));
-            detach(loop.schedule(() -> reject(address, attempt), WAIT_SECONDS, TimeUnit.SECONDS));
-            loop.execute(this::startMore);
-            return attempt.turn()
-                    .thenCompose(started -> login.get().whenComplete((user, failure) -> {
-                        long pauseMillis = failure == null ? 0 : PAUSE_MILLIS;
-                        detach(loop.schedule(() -> release(name), pauseMillis, TimeUnit.MILLISECONDS));
-                    }));
-        }
-
-        private void release(String name) {
-            running.remove(name);
-            startMore();
-        }
-
-        private void reject(String address, Attempt attempt) {
-            waiting.remove(address, attempt);
-            attempt.turn()
-                    .completeExceptionally(new HttpStatusException(429, "too many logins are pending; retry later"));
-        }
-
-        private void startMore() {
-            Attempt next =
-                    running.size() < MAX_RUNNING ? waiting.poll(attempt -> !running.contains(attempt.name())) : null;
-            if (next != null) {
-                running.add(next.name());
-                next.turn().complete(null);
-                loop.execute(this::startMore);
-            }
         }
     }
 }

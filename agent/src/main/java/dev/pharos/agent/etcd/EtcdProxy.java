@@ -113,9 +113,7 @@ public final class EtcdProxy implements AutoCloseable {
                 .add("cluster_watches", "Watches on the cluster that serve the watches of local clients.", () ->
                         (double) watches.feedCount())
                 .add("cluster_keep_alive_streams", "Streams to the cluster that renew leases.", () ->
-                        (double) renewals.streamCount())
-                .add("cluster_resets_total", "Calls and streams to the cluster that the agent has cancelled.", () ->
-                        (double) upstream.resets().resetCount());
+                        (double) renewals.streamCount());
         upstream.loop().execute(views::start);
     }
 
@@ -182,15 +180,10 @@ public final class EtcdProxy implements AutoCloseable {
             return new ServerCall.Listener<>() {};
         }
         LocalCall local = route(method, call, headers);
-        upstream.whenAllowed(local, local::start);
+        local.start();
         openCalls.put(local, method);
-        Context.current().addListener(ended -> forget(local), upstream.loop());
+        Context.current().addListener(ended -> openCalls.remove(local), upstream.loop());
         return local;
-    }
-
-    private void forget(LocalCall call) {
-        openCalls.remove(call);
-        upstream.resets().withdraw(call.client(), call);
     }
 
     private LocalCall route(EtcdMethod method, ServerCall<byte[], byte[]> call, Metadata headers) {

@@ -79,7 +79,7 @@ final class LocalWatchStream extends LocalCall {
             return;
         }
         switch (request.getRequestUnionCase()) {
-            case CREATE_REQUEST -> upstream.whenAllowed(this, () -> create(request.getCreateRequest()));
+            case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
             case PROGRESS_REQUEST -> probes.ask(Probe.REVISION, retaining(this::startProgress));
             case REQUESTUNION_NOT_SET -> finishRequest();

@@ -1,5 +1,7 @@
 package dev.pharos.agent.etcd;
 
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
+
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -9,6 +11,7 @@ import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.RetryPolicy;
 import dev.pharos.wire.internal.Rpc;
+import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
@@ -23,6 +26,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +50,10 @@ final class PassThroughCall extends LocalCall {
     private @Nullable ForwardedCall<byte[], byte[]> forwarded;
     private byte @Nullable [] onlyRequest;
     private @Nullable Account unread;
-    private boolean isHalfClosedBeforeStart;
+
+    /** The outcome of a login: completes with its response, and is cancelled if it ends without one. */
+    private final CompletableFuture<Void> succeeded = new CompletableFuture<>();
+
     private boolean mayHaveEffect;
     private boolean wantsRequest;
     private boolean wantsResponse;
@@ -67,9 +75,6 @@ final class PassThroughCall extends LocalCall {
     void start() {
         if (!method.isUnary()) {
             connect(method.leaderRequirement(), RetryPolicy.ONCE);
-            if (isHalfClosedBeforeStart) {
-                onHalfClose();
-            }
         }
         readRequest();
     }
@@ -81,7 +86,7 @@ final class PassThroughCall extends LocalCall {
                 retryPolicy,
                 Upstream.MAX_WAIT,
                 Optional.ofNullable(context.getDeadline()));
-        forwarded = upstream.forward(method.descriptor(), options, new ResponseListener());
+        forwarded = upstream.channel().forward(method.descriptor(), options, new ResponseListener());
         forwarded.onPartialResponse(this::admit);
         forwarded.request(1);
         return forwarded;
@@ -109,17 +114,33 @@ final class PassThroughCall extends LocalCall {
         byte[] request = onlyRequest;
         if (forwarded != null) {
             forwarded.halfClose();
-        } else if (!method.isUnary()) {
-            isHalfClosedBeforeStart = true;
+
         } else if (request == null) {
             end(Status.INTERNAL.withDescription("a unary call has no request"));
         } else if (method.is(Rpc.RANGE)) {
             parse(RangeRequest.parser(), request).ifPresent(range -> views.read(new RangeRead(this, range)));
+        } else if (method.is(Rpc.AUTHENTICATE)) {
+            parse(AuthenticateRequest.parser(), request).ifPresent(this::logIn);
         } else if (method.is(Rpc.TXN)) {
             forwardTxn(request);
         } else {
             forwardUnary(request, method.leaderRequirement(), method.retryPolicy());
         }
+    }
+
+    /** Members count failed logins by address, so those of one local client would lock out all the others. */
+    private void logIn(AuthenticateRequest login) {
+        Consumer<@Nullable Throwable> onDone = retaining(failure -> {
+            if (failure != null) {
+                end(EtcdError.TOO_MANY_REQUESTS.toStatus());
+            }
+        });
+        whenDone(
+                upstream.logins().submit(login.getName(), login.getPassword(), client(), () -> {
+                    forwardUnary(login.toByteArray(), method.leaderRequirement(), method.retryPolicy());
+                    return succeeded;
+                }),
+                (nothing, failure) -> onDone.accept(failure));
     }
 
     private void forwardTxn(byte[] request) {
@@ -176,6 +197,9 @@ final class PassThroughCall extends LocalCall {
 
     @Override
     protected void onEnded() {
+        if (method.is(Rpc.AUTHENTICATE)) {
+            succeeded.cancel(false);
+        }
         if (forwarded != null) {
             forwarded.cancel();
         }
@@ -259,6 +283,7 @@ final class PassThroughCall extends LocalCall {
         @Override
         public void onMessage(byte[] response) {
             upstream.markAvailable();
+            succeeded.complete(null);
             if (method.isUnary()) {
                 upstream.observeRevision(revisionOf(response));
             }

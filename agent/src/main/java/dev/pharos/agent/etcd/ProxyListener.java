@@ -2,7 +2,6 @@ package dev.pharos.agent.etcd;
 
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.runtime.budget.FairReadHandler;
-import dev.pharos.runtime.budget.FairReadHandler.FloodThrottle;
 import dev.pharos.runtime.http.HttpService;
 import io.grpc.HandlerRegistry;
 import io.grpc.Server;
@@ -59,8 +58,7 @@ public final class ProxyListener {
         CallLimits limits = new CallLimits(memory, options.maxRequestBytes(), loop);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         options.address(),
-                        InternalNettyServerCredentials.create(
-                                new Negotiator(options.tls(), pages, limits, new FloodThrottle(System.nanoTime()))))
+                        InternalNettyServerCredentials.create(new Negotiator(options.tls(), pages, limits)))
                 .channelType(NioServerSocketChannel.class)
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)
@@ -85,8 +83,7 @@ public final class ProxyListener {
         return time.isZero() ? Long.MAX_VALUE : time.toNanos();
     }
 
-    private record Negotiator(
-            Optional<ProxyTls> tls, HttpService.Handler pages, CallLimits limits, FloodThrottle floods)
+    private record Negotiator(Optional<ProxyTls> tls, HttpService.Handler pages, CallLimits limits)
             implements InternalProtocolNegotiator.ProtocolNegotiator {
         @Override
         public AsciiString scheme() {
@@ -137,8 +134,7 @@ public final class ProxyListener {
             if (in.getMedium(in.readerIndex()) == PRI) {
                 ChannelHandler http2 =
                         InternalProtocolNegotiators.serverPlaintext().newHandler(grpc);
-                ctx.pipeline()
-                        .addAfter(ctx.name(), null, new FairReadHandler(http2, negotiator.floods(), System::nanoTime));
+                ctx.pipeline().addAfter(ctx.name(), null, new FairReadHandler(http2, System::nanoTime));
                 ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
             } else {
                 InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(ctx.channel());

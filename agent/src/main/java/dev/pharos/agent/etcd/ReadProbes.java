@@ -125,7 +125,7 @@ final class ReadProbes {
                 Upstream.MAX_WAIT,
                 Optional.of(Deadline.after(TIMEOUT_SECONDS, TimeUnit.SECONDS)));
         ForwardedCall<TxnRequest, TxnResponse> call =
-                upstream.forward(KVGrpc.getTxnMethod(), options, new ResponseListener(probe, callbacks));
+                upstream.channel().forward(KVGrpc.getTxnMethod(), options, new ResponseListener(probe, callbacks));
         call.request(2);
         call.send(probe.toRequest());
         call.halfClose();

@@ -5,13 +5,13 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.ForwardedCall;
 import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.runtime.budget.LoginQueue;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.RetryPolicy;
 import dev.pharos.wire.internal.Tenant;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,7 +28,7 @@ final class Upstream {
     private final FairBudget responseMemory;
     private final ClusterChannel channel;
     private final EventLoop loop;
-    private final ResetThrottle resets;
+    private final LoginQueue logins;
     private long newestRevision;
     private boolean isUnavailable;
 
@@ -36,7 +36,7 @@ final class Upstream {
         this.responseMemory = responseMemory;
         this.channel = channel;
         this.loop = (EventLoop) channel.eventLoop();
-        this.resets = new ResetThrottle(loop, System::nanoTime);
+        this.logins = new LoginQueue(loop);
     }
 
     ClusterChannel channel() {
@@ -52,36 +52,14 @@ final class Upstream {
         detach(loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS));
     }
 
-    ResetThrottle resets() {
-        return resets;
-    }
-
-    /** Runs a step of a call that may open a stream to the cluster, as soon as the {@link ResetThrottle} allows it. */
-    void whenAllowed(LocalCall call, Runnable step) {
-        resets.submit(call.client(), call, () -> {
-            try {
-                if (!call.isEnded()) {
-                    step.run();
-                }
-            } catch (RuntimeException failure) {
-                // gRPC ends a call only for the exceptions of its own callbacks.
-                call.end(Status.fromThrowable(failure));
-                throw failure;
-            }
-        });
-    }
-
-    <Q, A> ForwardedCall<Q, A> forward(
-            MethodDescriptor<Q, A> method, ForwardedCall.Options options, ClientCall.Listener<A> listener) {
-        ForwardedCall<Q, A> call = channel.forward(method, options, listener);
-        call.onReset(resets::onReset);
-        return call;
+    LoginQueue logins() {
+        return logins;
     }
 
     /** Opens a stream with the permissions of a caller. It fails when its member is lost or has no leader. */
     <Q, A> ForwardedCall<Q, A> openStream(
             MethodDescriptor<Q, A> method, CallerCredentials caller, ClientCall.Listener<A> listener) {
-        return forward(
+        return channel.forward(
                 method,
                 new ForwardedCall.Options(
                         caller.toHeaders(), LeaderRequirement.REQUIRED, RetryPolicy.STREAM, MAX_WAIT, Optional.empty()),

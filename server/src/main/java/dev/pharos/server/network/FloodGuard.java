@@ -15,18 +15,12 @@ import java.util.function.LongSupplier;
 
 /**
  * Protects against HTTP/2 floods: closes connections that receive too many frames that cause work without being part of
- * a request, with the error {@code ENHANCE_YOUR_CALM}. gRPC limits pings itself. Below these limits, the
- * {@link FairReadHandler} slows floods down. Owned by the event loop of the connection.
+ * a request, with the error {@code ENHANCE_YOUR_CALM}. gRPC limits pings itself. Cancelled calls have no limit,
+ * because a proxy cancels on behalf of all its clients. Their work stays charged to their tenant until it has ended,
+ * and the {@link FairReadHandler} shares the event loop. Owned by the event loop of the connection.
  */
 final class FloodGuard extends Http2FrameListenerDecorator {
     static final int WINDOW_SECONDS = 10;
-
-    /**
-     * A client with one connection may cancel thousands of calls per second permanently, or all its open calls at once.
-     * The limit of 100,000 per window allows that, and bounds the cost of connections that do nothing else.
-     * The agent's {@code ResetThrottle} relies on this value.
-     */
-    static final int MAX_RESETS = 100_000;
 
     /** Normal clients send only a few of these during a connection. */
     static final int MAX_IDLE_FRAMES = 1_000;
@@ -36,7 +30,7 @@ final class FloodGuard extends Http2FrameListenerDecorator {
 
     private final LongSupplier clock;
     private long windowStartNanos;
-    private int resets;
+
     private int idleFrames;
 
     /** @param clock returns nanoseconds */
@@ -44,15 +38,6 @@ final class FloodGuard extends Http2FrameListenerDecorator {
         super(next);
         this.clock = clock;
         this.windowStartNanos = clock.getAsLong();
-    }
-
-    @Override
-    public void onRstStreamRead(ChannelHandlerContext ctx, int streamId, long errorCode) throws Http2Exception {
-        countWasted(ctx);
-        if (++resets > MAX_RESETS) {
-            throw flood(ctx, MAX_RESETS, "cancelled calls");
-        }
-        super.onRstStreamRead(ctx, streamId, errorCode);
     }
 
     @Override
@@ -74,12 +59,6 @@ final class FloodGuard extends Http2FrameListenerDecorator {
     public void onSettingsAckRead(ChannelHandlerContext ctx) throws Http2Exception {
         countIdle(ctx);
         super.onSettingsAckRead(ctx);
-    }
-
-    @Override
-    public void onPingRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
-        countWasted(ctx);
-        super.onPingRead(ctx, data);
     }
 
     @Override
@@ -105,27 +84,14 @@ final class FloodGuard extends Http2FrameListenerDecorator {
     }
 
     private void countIdle(ChannelHandlerContext ctx) throws Http2Exception {
-        countWasted(ctx);
-        if (++idleFrames > MAX_IDLE_FRAMES) {
-            throw flood(ctx, MAX_IDLE_FRAMES, "empty or control frames");
-        }
-    }
-
-    private void countWasted(ChannelHandlerContext ctx) {
-        FairReadHandler reader = ctx.pipeline().get(FairReadHandler.class);
-        if (reader != null) {
-            reader.onWastedFrame();
-        }
         long now = clock.getAsLong();
         if (now - windowStartNanos > TimeUnit.SECONDS.toNanos(WINDOW_SECONDS)) {
             windowStartNanos = now;
-            resets = 0;
             idleFrames = 0;
         }
-    }
-
-    private static Http2Exception flood(ChannelHandlerContext ctx, int limit, String kind) {
-        return flood(ctx, "more than " + limit + " " + kind + " in " + WINDOW_SECONDS + " s");
+        if (++idleFrames > MAX_IDLE_FRAMES) {
+            throw flood(ctx, "more than " + MAX_IDLE_FRAMES + " empty or control frames in " + WINDOW_SECONDS + " s");
+        }
     }
 
     /** Logs the reason, rate-limited, and returns the exception that closes the connection. */

@@ -96,8 +96,6 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
                 .maxInboundMetadataSize(MAX_METADATA_BYTES)
                 .maxConcurrentCallsPerConnection(options.maxConcurrentStreams())
                 .flowControlWindow(WINDOW_BYTES)
-                // This limit also counts resets that the server sends because of the client.
-                .maxRstFramesPerWindow(FloodGuard.MAX_RESETS, FloodGuard.WINDOW_SECONDS)
                 .keepAliveTime(pingNanos, TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(keepAlive.timeout().toNanos(), TimeUnit.NANOSECONDS)
                 .permitKeepAliveTime(keepAlive.minTime().toNanos(), TimeUnit.NANOSECONDS)
@@ -181,7 +179,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
     private static final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
         private final InternalProtocolNegotiator.ProtocolNegotiator plaintext =
                 InternalProtocolNegotiators.serverPlaintext();
-        private final FairReadHandler.FloodThrottle floods = new FairReadHandler.FloodThrottle(System.nanoTime());
+
         private final Optional<HttpConnectionGroup> http;
         private final ListenOptions options;
         private final ResponseLimits limits;
@@ -217,7 +215,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
                     options.budget().onRejection());
             InboundMessageLimiter.installIn(grpc, options, streamingPaths);
             GrpcRequestFilter.installIn(grpc, limits.rejectionMemory());
-            return new FairReadHandler(plaintext.newHandler(grpc), floods, System::nanoTime);
+            return new FairReadHandler(plaintext.newHandler(grpc), System::nanoTime);
         }
 
         @Override

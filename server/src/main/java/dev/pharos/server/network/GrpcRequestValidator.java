@@ -4,7 +4,6 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.pharos.runtime.budget.FieldCount;
-import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.GrpcRejection;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
@@ -39,7 +38,7 @@ final class GrpcRequestValidator {
     private GrpcRequestValidator() {}
 
     /** The reason for rejecting a request. Passed on in place of the message, so that the service never sees it. */
-    private record Rejected(Status status, int requestBytes) {}
+    private record Rejected(Status status) {}
 
     /** The limits for a request. */
     private record Bounds(int maxBytes, int maxOperations) {}
@@ -76,10 +75,8 @@ final class GrpcRequestValidator {
         ServerCallHandler<Q, A> handler = method.getServerCallHandler();
         return ServerMethodDefinition.create(descriptor, (call, headers) -> {
             OriginalCall<Q, A> originalCall = new OriginalCall<>(call, original);
-            // Throttling a proxy would stall all its clients. Any client can pose as one, just as it can avoid the
-            // throttle by sending long valid requests; its connection still gets only its turns of the event loop.
-            Http2Call throttled = headers.containsKey(CallHeaders.PROXIED) ? null : Http2Call.current();
-            return new CheckingListener<>(originalCall, handler.startCall(originalCall, headers), throttled);
+
+            return new CheckingListener<>(originalCall, handler.startCall(originalCall, headers));
         });
     }
 
@@ -110,7 +107,7 @@ final class GrpcRequestValidator {
             int bytes = bounds.maxBytes();
             try {
                 if (stream instanceof KnownLength) {
-                    bytes = stream.available();
+
                     return original.parse(counted(stream));
                 }
                 byte[] content = stream.readNBytes(bytes);
@@ -120,9 +117,9 @@ final class GrpcRequestValidator {
                         : original.parse(counted(new ByteArrayInputStream(content)));
             } catch (StatusRuntimeException rejected) {
                 // Without a cause, the exception isn't a parse error but a response for the client.
-                return new Rejected(rejected.getCause() == null ? rejected.getStatus() : unreadable(rejected), bytes);
+                return new Rejected(rejected.getCause() == null ? rejected.getStatus() : unreadable(rejected));
             } catch (RuntimeException | IOException unreadable) {
-                return new Rejected(unreadable(unreadable), bytes);
+                return new Rejected(unreadable(unreadable));
             }
         }
 
@@ -139,7 +136,7 @@ final class GrpcRequestValidator {
         }
 
         private Rejected tooLarge(int length) {
-            return new Rejected(GrpcRejection.messageTooLarge(length, bounds.maxBytes()), length);
+            return new Rejected(GrpcRejection.messageTooLarge(length, bounds.maxBytes()));
         }
 
         private static Status unreadable(Exception unreadable) {
@@ -225,12 +222,10 @@ final class GrpcRequestValidator {
     private static final class CheckingListener<Q> extends ForwardingServerCallListener<Object> {
         private final OriginalCall<Q, ?> call;
         private final ServerCall.Listener<Q> service;
-        private final @Nullable Http2Call throttled;
 
-        CheckingListener(OriginalCall<Q, ?> call, ServerCall.Listener<Q> service, @Nullable Http2Call throttled) {
+        CheckingListener(OriginalCall<Q, ?> call, ServerCall.Listener<Q> service) {
             this.call = call;
             this.service = service;
-            this.throttled = throttled;
         }
 
         @Override
@@ -246,9 +241,7 @@ final class GrpcRequestValidator {
         public void onMessage(Object message) {
             if (message instanceof Rejected rejection) {
                 call.reject(rejection);
-                if (throttled != null) {
-                    throttled.onInvalidRequest(rejection.requestBytes());
-                }
+
             } else if (!call.rejected) {
                 service.onMessage((Q) message);
             }

@@ -1,7 +1,6 @@
 package dev.pharos.server.network;
 
 import dev.pharos.runtime.budget.ChargedCall;
-import dev.pharos.runtime.budget.FairReadHandler;
 import dev.pharos.server.network.limits.ConnectionActivity;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
@@ -110,13 +109,5 @@ public final class Http2Call {
     /** Resets the stream, which ends the call for the client and the server. */
     void fail(Http2Error code, String reason) {
         connection.onError(ctx, true, Http2Exception.streamError(streamId, code, reason));
-    }
-
-    /** Reports an invalid request, so that a connection that repeats long ones is slowed down. */
-    void onInvalidRequest(long bytes) {
-        FairReadHandler reader = ctx.pipeline().get(FairReadHandler.class);
-        if (reader != null) {
-            reader.onInvalidRequest(bytes);
-        }
     }
 }

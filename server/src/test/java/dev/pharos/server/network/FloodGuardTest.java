@@ -1,25 +1,15 @@
 package dev.pharos.server.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.server.chaos.WireBytes;
 import dev.pharos.server.listen.fakes.FakeServer;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http2.Http2Error;
-import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2FrameAdapter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,27 +70,5 @@ final class FloodGuardTest {
             assertThat(client.send(frames.bytes()).readToEnd())
                     .endsWith("\u000bmore than 1000 empty or control frames in 10 s");
         }
-    }
-
-    @Test
-    void a_client_may_cancel_thousands_of_calls_per_second_permanently() throws Http2Exception {
-        AtomicLong nanos = new AtomicLong();
-        FloodGuard guard = new FloodGuard(new Http2FrameAdapter(), nanos::get);
-        ChannelHandlerContext ctx = new EmbeddedChannel(new ChannelInboundHandlerAdapter())
-                .pipeline()
-                .firstContext();
-        for (int window = 0; window < 3; window++) {
-            for (int i = 0; i < FloodGuard.MAX_RESETS; i++) {
-                guard.onRstStreamRead(ctx, 1, Http2Error.CANCEL.code());
-            }
-            nanos.addAndGet(TimeUnit.SECONDS.toNanos(FloodGuard.WINDOW_SECONDS) + 1);
-        }
-        for (int i = 0; i < FloodGuard.MAX_RESETS; i++) {
-            guard.onRstStreamRead(ctx, 1, Http2Error.CANCEL.code());
-        }
-        assertThatThrownBy(() -> guard.onRstStreamRead(ctx, 1, Http2Error.CANCEL.code()))
-                .hasMessage("more than 100000 cancelled calls in 10 s")
-                .extracting(flood -> ((Http2Exception) flood).error())
-                .isEqualTo(Http2Error.ENHANCE_YOUR_CALM);
     }
 }

@@ -74,7 +74,7 @@ public final class ForwardedCall<Q, A> {
     private @Nullable Future<?> search;
     private @Nullable Attempt attempt;
     private LongConsumer onPartialResponse = bytes -> {};
-    private Runnable onReset = () -> {};
+
     private int requestedResponses;
     private boolean isRepeatable = true;
     private boolean isHalfClosed;
@@ -130,14 +130,6 @@ public final class ForwardedCall<Q, A> {
         onPartialResponse = listener;
     }
 
-    /**
-     * Reports each attempt that ends before both sides have closed its stream, which makes gRPC reset the stream. This
-     * listener may be called from within {@link #cancel}.
-     */
-    public void onReset(Runnable listener) {
-        onReset = listener;
-    }
-
     /** Tells the server that no more requests follow. */
     public void halfClose() {
         isHalfClosed = true;
@@ -166,9 +158,7 @@ public final class ForwardedCall<Q, A> {
         tracker.timer.stop();
         if (attempt != null) {
             attempt.call.cancel("the call has ended", null);
-            if (!attempt.isComplete) {
-                onReset.run();
-            }
+
             attempt = null;
         }
     }
@@ -256,7 +246,6 @@ public final class ForwardedCall<Q, A> {
         private final Object connectionId;
         private final SendTracer tracer = new SendTracer();
         private final ClientCall<Q, A> call;
-        private boolean isComplete;
 
         Attempt(GrpcConnection connection) {
             this.connection = connection;
@@ -325,7 +314,7 @@ public final class ForwardedCall<Q, A> {
             if (attempt != this) {
                 return;
             }
-            isComplete = isHalfClosed && status.getCode() != Status.Code.DEADLINE_EXCEEDED;
+
             if (!status.isOk()) {
                 onAttemptFailed(this, FailureKind.resetToUnavailable(status), trailers);
                 return;
@@ -333,7 +322,7 @@ public final class ForwardedCall<Q, A> {
             if (needsLeader()) {
                 connection.markServed();
             }
-            if (isComplete) {
+            if (isHalfClosed) {
                 // gRPC would send a reset even for a closed stream.
                 attempt = null;
             }

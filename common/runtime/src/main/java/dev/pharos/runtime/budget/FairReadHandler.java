@@ -6,7 +6,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPromise;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -29,56 +28,14 @@ public final class FairReadHandler extends ChannelDuplexHandler {
      */
     static final int MAX_UNREAD_BYTES = 256 * 1024;
 
-    /** A turn with this many cancelled calls and frames that belong to no request is part of a flood. */
-    static final int FLOOD_FRAMES = 16;
-
-    /** This many consecutive flood turns skip the shared throttle, because normal clients also cancel in bursts. */
-    static final int TOLERATED_FLOOD_TURNS = 4;
-
-    /** Keeps a client that is disconnected for a flood from starting another flood immediately. */
-    static final long FLOOD_CLOSE_MILLIS = 500;
-
-    /**
-     * Gives the floods on all connections of a listener together about a tenth of one processor. A limit for each
-     * connection would multiply with their number. Beyond about 100 connections, each gets a turn per second.
-     * Thread-safe.
-     */
-    public static final class FloodThrottle {
-        private static final int PAUSE_FACTOR = 10;
-        private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-        private long paidAtNanos;
-
-        public FloodThrottle(long nowNanos) {
-            this.paidAtNanos = nowNanos;
-        }
-
-        /** Counts a turn, and returns the pause after it. */
-        synchronized long pauseNanos(long turnNanos, long nowNanos) {
-            // A much longer turn means that the thread was not running.
-            long cost = PAUSE_FACTOR * Math.min(turnNanos, 4 * TURN_NANOS);
-            long pause = Math.min(MAX_PAUSE_NANOS, Math.max(0, paidAtNanos - nowNanos) + cost);
-            paidAtNanos = nowNanos + pause;
-            return pause;
-        }
-    }
-
     private final ChannelHandler next;
-    private final FloodThrottle floods;
+
     private final LongSupplier clock;
     private final Queue<ByteBuf> waiting = new ArrayDeque<>();
 
     /** How much to pass on at once; adapted to the time that earlier chunks took. */
     private int chunkBytes = 4 * MIN_CHUNK_BYTES;
 
-    private final InvalidRequestThrottle invalidRequests;
-
-    /** The pause before the next turn; 0 unless the connection floods or repeats invalid requests. */
-    private long throttleNanos;
-
-    private int wastedFramesInTurn;
-    private int floodTurns;
-    private boolean isClosing;
     private long turnStartNanos;
     private boolean turnStarted;
 
@@ -93,21 +50,9 @@ public final class FairReadHandler extends ChannelDuplexHandler {
      *
      * @param clock returns nanoseconds
      */
-    public FairReadHandler(ChannelHandler next, FloodThrottle floods, LongSupplier clock) {
-        this.floods = floods;
+    public FairReadHandler(ChannelHandler next, LongSupplier clock) {
         this.next = next;
         this.clock = clock;
-        this.invalidRequests = new InvalidRequestThrottle(clock.getAsLong());
-    }
-
-    /** Counts a request that was rejected without being read. */
-    public void onInvalidRequest(long bytes) {
-        throttleNanos = Math.max(throttleNanos, invalidRequests.pauseNanos(bytes, clock.getAsLong()));
-    }
-
-    /** Counts a frame that causes work without being part of a request. */
-    public void onWastedFrame() {
-        wastedFramesInTurn++;
     }
 
     @Override
@@ -126,8 +71,7 @@ public final class FairReadHandler extends ChannelDuplexHandler {
     private void passOn(ChannelHandlerContext ctx) {
         if (!turnStarted && !waiting.isEmpty()) {
             turnStarted = true;
-            floodTurns = wastedFramesInTurn >= FLOOD_FRAMES ? floodTurns : 0;
-            wastedFramesInTurn = 0;
+
             turnStartNanos = clock.getAsLong();
         }
         long before = turnStartNanos;
@@ -138,11 +82,7 @@ public final class FairReadHandler extends ChannelDuplexHandler {
             long now = clock.getAsLong();
             adaptChunkSize(bytes, now - before);
             before = now;
-            if (wastedFramesInTurn >= FLOOD_FRAMES) {
-                long pause = floods.pauseNanos(now - turnStartNanos, now);
-                throttleNanos = Math.max(throttleNanos, ++floodTurns > TOLERATED_FLOOD_TURNS ? pause : TURN_NANOS);
-            }
-            if (isClosing || now - turnStartNanos > TURN_NANOS || throttleNanos > 0 || hasUnreadResponses(ctx)) {
+            if (now - turnStartNanos > TURN_NANOS || hasUnreadResponses(ctx)) {
                 pause(ctx);
                 return;
             }
@@ -171,8 +111,7 @@ public final class FairReadHandler extends ChannelDuplexHandler {
 
     private void scheduleTurn(ChannelHandlerContext ctx) {
         // A task without a delay would run before the loop handles its other connections.
-        detach(ctx.executor().schedule(() -> resume(ctx), 1 + throttleNanos, TimeUnit.NANOSECONDS));
-        throttleNanos = 0;
+        detach(ctx.executor().schedule(() -> resume(ctx), 1, TimeUnit.NANOSECONDS));
     }
 
     private static boolean hasUnreadResponses(ChannelHandlerContext ctx) {
@@ -197,7 +136,7 @@ public final class FairReadHandler extends ChannelDuplexHandler {
     }
 
     private void resume(ChannelHandlerContext ctx) {
-        if (ctx.isRemoved() || isClosing) {
+        if (ctx.isRemoved()) {
             return;
         }
         if (hasUnreadResponses(ctx)) {
@@ -218,17 +157,6 @@ public final class FairReadHandler extends ChannelDuplexHandler {
     public void channelReadComplete(ChannelHandlerContext ctx) {
         turnStarted = false;
         ctx.fireChannelReadComplete();
-    }
-
-    @Override
-    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
-        isClosing |= wastedFramesInTurn > 0 && !waiting.isEmpty();
-        if (isClosing) {
-            detach(ctx.executor()
-                    .schedule(() -> detach(ctx.close(promise)), FLOOD_CLOSE_MILLIS, TimeUnit.MILLISECONDS));
-        } else {
-            detach(ctx.close(promise));
-        }
     }
 
     @Override

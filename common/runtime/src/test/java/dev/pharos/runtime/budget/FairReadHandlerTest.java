@@ -23,13 +23,8 @@ final class FairReadHandlerTest {
     private int readsCompleted;
     private int responseBytes;
     private int unexpectedReads;
-    private int wastedFrames;
-    private final FairReadHandler.FloodThrottle floods = new FairReadHandler.FloodThrottle(0);
-    private final EmbeddedChannel channel = newChannel();
-
-    private EmbeddedChannel newChannel() {
-        return new EmbeddedChannel(new ReadCounter(), new FairReadHandler(new SlowHandler(), floods, () -> nanos));
-    }
+    private final EmbeddedChannel channel =
+            new EmbeddedChannel(new ReadCounter(), new FairReadHandler(new SlowHandler(), () -> nanos));
 
     /** Represents the socket, and counts reads during a pause. */
     private final class ReadCounter extends ChannelOutboundHandlerAdapter {
@@ -48,9 +43,7 @@ final class FairReadHandlerTest {
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             ByteBuf bytes = (ByteBuf) message;
             nanos += bytes.readableBytes() * nanosPerByte;
-            for (int i = 0; i < wastedFrames; i++) {
-                ctx.pipeline().get(FairReadHandler.class).onWastedFrame();
-            }
+
             received.writeBytes(bytes);
             bytes.release();
             if (responseBytes > 0) {
@@ -91,54 +84,6 @@ final class FairReadHandlerTest {
         assertThat(channel.config().isAutoRead()).isTrue();
         assertThat(buffer.refCnt()).isZero();
         assertThat(unexpectedReads).isZero();
-    }
-
-    @Test
-    void lasting_floods_on_all_connections_share_a_tenth_of_the_time() {
-        wastedFrames = FairReadHandler.FLOOD_FRAMES;
-        long turnNanos = 1000 * NANOS_PER_BYTE;
-        for (int earlier = 0; earlier < 20; earlier++) {
-            newChannel().writeInbound(Unpooled.wrappedBuffer(new byte[1000]));
-        }
-
-        channel.freezeTime();
-        for (int turn = 0; turn < FairReadHandler.TOLERATED_FLOOD_TURNS; turn++) {
-            channel.writeInbound(Unpooled.wrappedBuffer(new byte[1000]));
-            channel.advanceTimeBy(FairReadHandler.TURN_NANOS + 1, TimeUnit.NANOSECONDS);
-            channel.runPendingTasks();
-            assertThat(channel.config().isAutoRead()).isTrue();
-        }
-        channel.writeInbound(Unpooled.wrappedBuffer(new byte[1000]));
-
-        assertThat(channel.config().isAutoRead()).isFalse();
-        assertThat(channel.runScheduledPendingTasks()).isBetween(9 * 25 * turnNanos, 10 * 25 * turnNanos);
-    }
-
-    @Test
-    void a_few_cancelled_calls_cost_no_pause() {
-        wastedFrames = FairReadHandler.FLOOD_FRAMES - 1;
-
-        channel.writeInbound(Unpooled.wrappedBuffer(new byte[1000]));
-
-        assertThat(channel.config().isAutoRead()).isTrue();
-    }
-
-    @Test
-    void a_connection_that_is_closed_during_a_flood_stays_open_and_unread_for_a_moment() {
-        wastedFrames = FairReadHandler.FLOOD_FRAMES;
-        channel.freezeTime();
-        channel.writeInbound(Unpooled.wrappedBuffer(new byte[MIB]));
-        int passedOn = received.readableBytes();
-
-        ChannelFuture closed = channel.pipeline().close();
-        channel.advanceTimeBy(FairReadHandler.FLOOD_CLOSE_MILLIS - 1, TimeUnit.MILLISECONDS);
-        channel.runPendingTasks();
-        assertThat(closed.isDone()).isFalse();
-        channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
-        channel.runPendingTasks();
-
-        assertThat(channel.isOpen()).isFalse();
-        assertThat(received.readableBytes()).isEqualTo(passedOn);
     }
 
     @Test

@@ -3,7 +3,6 @@ package dev.pharos.server.network.http;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import dev.pharos.runtime.budget.ConnectionCloser;
-import dev.pharos.runtime.budget.InvalidRequestThrottle;
 import dev.pharos.server.network.http.HttpServerExchange.ProtocolUpgrade;
 import dev.pharos.server.network.limits.ConnectionActivity;
 import dev.pharos.server.network.limits.ReceiveAccount;
@@ -91,7 +90,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     private final RequestHandler handler;
     private final ReceiveBudget budget;
     private final PausableRequestDecoder decoder;
-    private final InvalidRequestThrottle invalidRequests = new InvalidRequestThrottle(System.nanoTime());
+
     private @Nullable ChannelHandlerContext context;
     private @Nullable ReceiveAccount account;
     private @Nullable ScheduledFuture<?> headDeadline;
@@ -100,8 +99,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     private boolean inputEnded;
     private boolean closing;
     private boolean lingering;
-    private boolean throttled;
-    private long bodyBytes;
+
     private int idleSeconds;
 
     private HttpConnection(RequestHandler handler, ReceiveBudget budget) {
@@ -222,19 +220,6 @@ public final class HttpConnection extends ChannelDuplexHandler {
             linger(ctx);
         } else if (!finished.keepAlive() || closing) {
             closeAfterWrites(ctx);
-        } else if (finished.isBadRequest()) {
-            throttle(ctx, invalidRequests.pauseNanos(bodyBytes, System.nanoTime()));
-        }
-    }
-
-    private void throttle(ChannelHandlerContext ctx, long nanos) {
-        if (nanos > 0) {
-            throttled = true;
-            Runnable resume = () -> {
-                throttled = false;
-                advance(ctx);
-            };
-            detach(ctx.executor().schedule(resume, nanos, TimeUnit.NANOSECONDS));
         }
     }
 
@@ -249,7 +234,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         } else if (next instanceof HttpRequest request) {
             begin(ctx, request);
         } else if (next instanceof HttpContent content && exchange != null) {
-            bodyBytes += content.content().readableBytes();
+
             handleBody(exchange, content);
         }
     }
@@ -266,7 +251,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         }
         HttpServerExchange started = new HttpServerExchange(ctx, request, new ExchangeConnection(ctx));
         exchange = started;
-        bodyBytes = 0;
+
         if (closing) {
             started.disableKeepAlive();
         }
@@ -379,7 +364,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         }
         // If the client doesn't read its responses, no further requests are processed.
         boolean isWanted = exchange == null
-                ? !closing && !throttled && ctx.channel().isWritable()
+                ? !closing && ctx.channel().isWritable()
                 : !exchange.isBodyRead() && !exchange.isBodyPaused();
         boolean mayWait = exchange == null || !exchange.isBodyPaused();
         ctx.channel().config().setAutoRead(isWanted || (mayWait && decoder.undecodedBytes() <= MAX_WAITING_BYTES));

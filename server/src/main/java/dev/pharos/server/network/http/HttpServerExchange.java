@@ -78,7 +78,7 @@ public final class HttpServerExchange {
     private boolean bodyRead;
     private boolean started;
     private boolean ended;
-    private boolean badRequest;
+
     private boolean disconnectReported;
     private boolean bodyPaused;
     private long discardedBytes;
@@ -323,7 +323,7 @@ public final class HttpServerExchange {
     }
 
     private void completeHeaders(int status, Map<String, String> headers) {
-        badRequest = status == HttpResponseStatus.BAD_REQUEST.code();
+
         headers.forEach(responseHeaders::set);
         responseHeaders.set("Date", currentDate());
         if (!keepAlive) {
@@ -392,10 +392,6 @@ public final class HttpServerExchange {
 
     boolean isResponseEnded() {
         return ended;
-    }
-
-    boolean isBadRequest() {
-        return badRequest;
     }
 
     boolean keepAlive() {

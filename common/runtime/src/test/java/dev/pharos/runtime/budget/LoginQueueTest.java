@@ -1,9 +1,7 @@
-package dev.pharos.agent.compat;
+package dev.pharos.runtime.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.agent.compat.Users.LoginQueue;
-import dev.pharos.wire.internal.Tenant;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,7 +24,7 @@ final class LoginQueueTest {
     }
 
     private CompletableFuture<String> logIn(String name, String address, boolean isRight) {
-        return queue.submit(name, new Tenant(Tenant.Kind.ADDRESS, address), () -> {
+        return queue.submit(name, String.valueOf(isRight), address, () -> {
             started.add(name);
             return isRight
                     ? CompletableFuture.completedFuture(name)
@@ -56,7 +54,7 @@ final class LoginQueueTest {
     @Test
     void a_flood_from_one_address_delays_another_by_one_pause_and_expires() {
         List<CompletableFuture<String>> guesses = IntStream.range(0, 300)
-                .mapToObj(i -> logIn("user" + i, "127.0.0." + i % 200, false))
+                .mapToObj(i -> logIn("user" + i, "10.0.0.1", false))
                 .toList();
         pass(100);
 
