@@ -11,6 +11,8 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.operations.AutoMaintenance;
 import dev.pharos.kvstore.operations.AutoMaintenance.History;
+import dev.pharos.kvstore.operations.ClusterLimits;
+import dev.pharos.kvstore.operations.ClusterLimits.MemberLimits;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.QuotaEnforcer;
@@ -29,8 +31,12 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.pharospb.HistoryUse;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -62,6 +68,8 @@ final class AutoMaintenanceTest {
     private final NavigableMap<Long, Long> revisions = new TreeMap<>();
 
     private long nowNanos;
+    private HistoryUse use =
+            HistoryUse.newBuilder().setHeaviestWriter("the flood").build();
 
     private void start(int members, String... flags) throws InterruptedException {
         cluster = LocalCluster.start(home, members, flags);
@@ -71,17 +79,36 @@ final class AutoMaintenanceTest {
     }
 
     private void startWithOwnClock(long heapShareBytes) throws InterruptedException {
+        startWithOwnClock(heapShareBytes, Duration.ofMinutes(1));
+    }
+
+    private void startWithOwnClock(long heapShareBytes, Duration minRetention) throws InterruptedException {
         start(1, "--quota-backend-bytes=" + QUOTA, "--auto-maintenance=false", "--unsafe-no-fsync");
         revisions.put(Long.MIN_VALUE, 0L);
         maintenance = new AutoMaintenance(
                 member,
-                new QuotaEnforcer(member, QUOTA, heapShareBytes, false),
-                Optional.of(new History(HOUR, this::revisionOfAnHourAgo)),
+                enforcer(QUOTA, heapShareBytes),
+                Optional.of(new History(
+                        minRetention, this::revisionAgo, () -> CompletableFuture.completedFuture(List.of(use)))),
                 nowNanos);
     }
 
-    private long revisionOfAnHourAgo() {
-        return revisions.floorEntry(nowNanos - HOUR.toNanos()).getValue();
+    private QuotaEnforcer enforcer(long quotaBytes, long keyBytes) {
+        ClusterLimits limits = new ClusterLimits(
+                member.memberId(),
+                new MemberLimits(quotaBytes, keyBytes, 1, 1, 1, 1),
+                member::cluster,
+                home.resolve("limits"));
+        return new QuotaEnforcer(
+                new MemberContext(
+                        member.node(), member.proposer(), member.reads(), member.state(), member.listener(), limits),
+                true,
+                Optional.empty(),
+                null);
+    }
+
+    private long revisionAgo(Duration age) {
+        return revisions.floorEntry(nowNanos - age.toNanos()).getValue();
     }
 
     /** Lets time pass, and waits for what the maintenance then does. */
@@ -102,10 +129,10 @@ final class AutoMaintenanceTest {
         return errorOf(() -> client.kv().put(put(key, "v".repeat(bytes))));
     }
 
-    private String fill(String key, int bytes) {
+    private String fill(String keyFormat, int bytes) {
         String error = FINE;
-        while (error.equals(FINE)) {
-            error = write(key, bytes);
+        for (int i = 0; error.equals(FINE); i++) {
+            error = write(keyFormat.formatted(i), bytes);
         }
         return error;
     }
@@ -185,8 +212,8 @@ final class AutoMaintenanceTest {
     }
 
     @Test
-    void a_flood_stays_for_an_hour_and_then_its_alarm_ends() throws InterruptedException {
-        startWithOwnClock(Long.MAX_VALUE);
+    void a_configured_retention_is_kept_even_if_that_raises_the_alarm() throws InterruptedException {
+        startWithOwnClock(Long.MAX_VALUE, HOUR);
         assertThat(fill("flood", 20_000)).contains(FULL);
         for (int minute = 1; minute < 60; minute++) {
             pass(Duration.ofMinutes(1));
@@ -201,6 +228,80 @@ final class AutoMaintenanceTest {
 
         assertThat(alarms()).isZero();
         assertThat(write("next", 20_000)).isEqualTo(FINE);
+    }
+
+    private void writeHistoryUpTo(int percent) {
+        while (store.usedBytes() < QUOTA / 100 * percent) {
+            assertThat(write("flood", 5_000)).isEqualTo(FINE);
+        }
+    }
+
+    @Test
+    void the_last_hour_gives_way_but_the_last_minute_does_not() throws InterruptedException {
+        startWithOwnClock(Long.MAX_VALUE);
+        writeHistoryUpTo(90);
+        pass(Duration.ofSeconds(59));
+        assertThat(store.compactRevision()).isZero();
+        assertThat(maintenance.shortenedBy(nowNanos)).isEmpty();
+
+        for (int second = 0; second < 10; second++) {
+            pass(Duration.ofSeconds(1));
+        }
+        assertThat(store.usedBytes()).isBetween(QUOTA * 60L / 100, QUOTA * 70L / 100);
+        assertThat(maintenance.shortenedBy(nowNanos)).hasValue("the flood");
+        assertThat(maintenance.shortenedBy(nowNanos + 2 * HOUR.toNanos())).isEmpty();
+    }
+
+    @Test
+    void watches_and_then_backups_are_overtaken_only_when_the_space_requires_it() throws InterruptedException {
+        startWithOwnClock(Long.MAX_VALUE);
+        use = use.toBuilder().setWatchRevision(3).setBackupRevision(6).build();
+        writeHistoryUpTo(73);
+        pass(Duration.ofMinutes(2));
+        pass(Duration.ofMinutes(2));
+        assertThat(store.compactRevision()).isEqualTo(3);
+
+        writeHistoryUpTo(90);
+        pass(Duration.ofMinutes(2));
+        assertThat(store.compactRevision()).isEqualTo(6);
+
+        writeHistoryUpTo(97);
+        pass(Duration.ofMinutes(2));
+        assertThat(store.compactRevision()).isGreaterThan(6);
+    }
+
+    @Test
+    @Tag("long")
+    void a_writer_that_outruns_the_compaction_is_slowed_down_without_an_error() throws InterruptedException {
+        start(3, "--quota-backend-bytes=" + (10 << 20), "--auto-compaction-min-retention=2s", "--unsafe-no-fsync");
+        for (int i = 0; i < 500; i++) {
+            assertThat(write("flood", 50_000)).isEqualTo(FINE);
+            assertThat(store.usedBytes()).isLessThan(10 << 20);
+        }
+        assertThat(alarms()).isZero();
+    }
+
+    @Test
+    void a_periodic_compaction_counts_the_time_before_a_restart() throws Exception {
+        start(1);
+        write("old", 1);
+        write("old", 1);
+        long revision = store.revision();
+        write("new", 1);
+        stop();
+        long millis = System.currentTimeMillis() - 2 * HOUR.toMillis();
+        try (Stream<Path> files = Files.walk(home)) {
+            Files.write(
+                    files.filter(file -> file.endsWith("timeline")).findAny().orElseThrow(),
+                    ByteBuffer.allocate(24)
+                            .putLong(revision)
+                            .putLong(millis)
+                            .putLong(millis)
+                            .array());
+        }
+
+        start(1, "--auto-compaction-retention=1h");
+        Await.until(() -> store.compactRevision() == revision);
     }
 
     @Test
@@ -224,9 +325,9 @@ final class AutoMaintenanceTest {
         LeaseGrantRequest lease = LeaseGrantRequest.newBuilder().setTTL(600).build();
         client.lease().leaseGrant(lease);
 
-        assertThat(fill("jobs/1", 40_000)).contains(FULL);
+        assertThat(fill("jobs/%d", 40_000)).contains(FULL);
         assertThat(write("jobs/2", 40_000)).contains(FULL);
-        assertThat(fill("reports/1", 40_000)).contains(FULL);
+        assertThat(fill("reports/%d", 40_000)).contains(FULL);
 
         assertThat(alarms()).isZero();
         client.lease().leaseGrant(lease);
@@ -239,7 +340,7 @@ final class AutoMaintenanceTest {
     @Tag("long")
     void a_flood_of_leases_is_rejected_before_the_memory_is_full() throws InterruptedException {
         start(1, "--unsafe-no-fsync");
-        QuotaEnforcer quota = new QuotaEnforcer(member, 0, 10 << 20, true);
+        QuotaEnforcer quota = enforcer(Long.MAX_VALUE, 10 << 20);
         TenantQuotas quotas = new TenantQuotas(member::applied, System::nanoTime);
         WriteGate gate = new WriteGate(member, quotas, quota, (principal, request) -> (response, failure) -> {}, null);
         LeaseOperations leases = new LeaseOperations(member, null, gate, null);
@@ -273,7 +374,7 @@ final class AutoMaintenanceTest {
     void a_client_that_has_the_store_to_itself_raises_the_alarm() throws InterruptedException {
         start(1, "--quota-backend-bytes=16777216", "--unsafe-no-fsync");
 
-        assertThat(fill("jobs/1", 400_000)).contains(FULL);
+        assertThat(fill("jobs/%d", 400_000)).contains(FULL);
 
         assertThat(alarms()).isOne();
     }

@@ -7,6 +7,7 @@ import dev.pharos.kvstore.proposal.AutoCompactor.RevisionCompactor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** The time is a number; each compactor is called at its own interval. */
@@ -35,78 +36,38 @@ class AutoCompactorTest {
     }
 
     @Test
-    void the_revision_is_sampled_ten_times_per_period() {
-        assertThat(new PeriodicCompactor(10 * MINUTE).intervalMillis()).isEqualTo(MINUTE);
-        assertThat(new PeriodicCompactor(HOUR).intervalMillis()).isEqualTo(6 * MINUTE);
-        assertThat(new PeriodicCompactor(24 * HOUR).intervalMillis()).isEqualTo(6 * MINUTE);
-        assertThat(new PeriodicCompactor(5).intervalMillis()).isEqualTo(1);
-    }
-
-    @Test
     void periodic_compaction_uses_the_revision_of_one_period_ago() {
-        assertThat(run(new PeriodicCompactor(10 * MINUTE), 35)).containsExactly("11: 1", "21: 11", "31: 21");
+        assertThat(run(10 * MINUTE, 1, 35)).containsExactly("11: 1", "21: 11", "31: 21");
     }
 
     @Test
     void compactions_with_a_long_period_run_every_hour() {
-        List<String> done = run(new PeriodicCompactor(2 * HOUR), 50);
-
-        assertThat(done).startsWith("21: 1", "31: 11", "41: 21");
+        assertThat(run(2 * HOUR, 1, 250)).containsExactly("121: 1", "181: 61", "241: 121");
     }
 
     @Test
-    void an_unchanged_revision_is_not_compacted_again() {
-        PeriodicCompactor compactor = new PeriodicCompactor(10 * MINUTE);
-        List<Long> done = new ArrayList<>();
-        for (int look = 1; look <= 60; look++) {
-            compactor.due(look * MINUTE, 5).ifPresent(revision -> {
-                done.add(revision);
-                compactor.compacted(revision);
-            });
-        }
-
-        assertThat(done).containsExactly(5L);
+    void a_new_leader_or_a_restarted_member_compacts_without_delay() {
+        assertThat(run(10 * MINUTE, 21, 22)).containsExactly("21: 11");
     }
 
     @Test
-    void a_failed_compaction_is_retried_at_the_next_check() {
-        PeriodicCompactor compactor = new PeriodicCompactor(10 * MINUTE);
-        for (int look = 1; look <= 10; look++) {
-            assertThat(compactor.due(look * MINUTE, look)).isEmpty();
-        }
-
-        assertThat(compactor.due(11 * MINUTE, 11)).hasValue(1);
-        assertThat(compactor.due(12 * MINUTE, 12)).hasValue(2);
-        compactor.compacted(2);
-        assertThat(compactor.due(13 * MINUTE, 13)).isEmpty();
+    void a_periodic_compaction_is_not_repeated_unless_it_failed() {
+        PeriodicCompactor compactor = new PeriodicCompactor(Duration.ofMinutes(10), age -> 5);
+        assertThat(compactor.due(-HOUR, 9)).hasValue(5);
+        assertThat(compactor.due(1 - HOUR, 9)).hasValue(5);
+        compactor.compacted(5);
+        assertThat(compactor.due(HOUR, 9)).isEmpty();
     }
 
-    @Test
-    void a_new_leader_compacts_without_delay() {
-        PeriodicCompactor compactor = new PeriodicCompactor(10 * MINUTE);
-        for (int look = 1; look <= 20; look++) {
-            compactor.observe(look * MINUTE, look);
-        }
-
-        assertThat(compactor.due(21 * MINUTE, 21)).hasValue(11);
-    }
-
-    @Test
-    void the_absolute_time_does_not_matter() {
-        PeriodicCompactor compactor = new PeriodicCompactor(10 * MINUTE);
-        long start = -100 * HOUR;
-        assertThat(compactor.due(start, 1)).isEmpty();
-
-        assertThat(compactor.due(start + 10 * MINUTE, 2)).hasValue(1);
-    }
-
-    /** The revision is the number of the check; due compactions are executed. */
-    private static List<String> run(PeriodicCompactor compactor, int looks) {
+    /** The revision is the number of the minute; due compactions are executed. */
+    private static List<String> run(long periodMillis, int firstMinute, int lastMinute) {
+        AtomicLong minute = new AtomicLong(firstMinute);
+        PeriodicCompactor compactor = new PeriodicCompactor(
+                Duration.ofMillis(periodMillis), age -> Math.max(0, minute.get() - age.toMinutes()));
         List<String> done = new ArrayList<>();
-        for (int look = 1; look <= looks; look++) {
-            int number = look;
-            compactor.due(look * compactor.intervalMillis(), look).ifPresent(revision -> {
-                done.add(number + ": " + revision);
+        for (; minute.get() <= lastMinute; minute.incrementAndGet()) {
+            compactor.due(minute.get() * MINUTE, minute.get()).ifPresent(revision -> {
+                done.add(minute + ": " + revision);
                 compactor.compacted(revision);
             });
         }

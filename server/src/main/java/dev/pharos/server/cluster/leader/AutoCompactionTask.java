@@ -40,7 +40,12 @@ public final class AutoCompactionTask {
         compactorFor(retention, revisionAgo).ifPresent(compactor -> {
             AutoCompactionTask task = new AutoCompactionTask(compactor, member, timer, log);
             long intervalMillis = compactor.intervalMillis();
-            repeat(timer, task::check, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+            repeat(
+                    timer,
+                    task::check,
+                    retention instanceof Retention.Period ? 0 : intervalMillis,
+                    intervalMillis,
+                    TimeUnit.MILLISECONDS);
         });
     }
 
