@@ -300,7 +300,7 @@ final class PageResponder implements AutoCloseable {
                                     .isEmpty())) {
                 log.writeLimited(user, record);
             } else {
-                log.write(record);
+                log.writeRead(user, record);
             }
         });
     }

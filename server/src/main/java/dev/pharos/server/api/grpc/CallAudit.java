@@ -67,6 +67,7 @@ final class CallAudit implements Rpc.Footprint {
     private final Set<String> keys = new LinkedHashSet<>();
     private final boolean needsUser;
     private boolean isAllowed;
+    private boolean isRead;
     private boolean hasUsedGrant;
     private int omittedKeys;
     private String user = "";
@@ -84,6 +85,8 @@ final class CallAudit implements Rpc.Footprint {
     synchronized void onRequest(Rpc rpc, Object request, Authorizer authorizer, boolean allowed) {
         clearRequest();
         isAllowed = allowed;
+        // The gate records writes. What remains of a call is a read, or was rejected before it could write.
+        isRead = rpc.requirement() != Rpc.Requirement.ROOT;
         hasUsedGrant = allowed && authorizer.hasUsedGrant();
         user = authorizer.user().isEmpty() ? user : authorizer.user();
         rpc.visit(request, this);
@@ -230,8 +233,10 @@ final class CallAudit implements Rpc.Footprint {
         record.values().removeAll(List.of("", 0L, Set.of(), Map.of()));
         if (needsUser && !hasUsedGrant) {
             log.writeLimited(user, record);
+        } else if (isRead) {
+            log.writeRead(user, record);
         } else {
-            log.write(record);
+            log.write(user, record);
         }
         clearRequest();
     }

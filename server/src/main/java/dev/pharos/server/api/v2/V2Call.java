@@ -331,7 +331,7 @@ final class V2Call extends BodyAggregator {
             if (login == null || !login.hasUsedGrant()) {
                 log.writeLimited(user, record);
             } else {
-                log.write(record);
+                log.writeRead(user, record);
             }
         });
     }

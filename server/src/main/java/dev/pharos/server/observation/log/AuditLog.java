@@ -1,5 +1,6 @@
 package dev.pharos.server.observation.log;
 
+import com.google.common.base.Ascii;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.runtime.budget.TokenBucket;
 import dev.pharos.server.observation.log.LogOptions.LogRotation;
@@ -9,6 +10,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,25 +29,53 @@ public final class AuditLog implements AutoCloseable {
     private static final long MAX_QUEUED_CHARS = 8L << 20;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** At this rate, a caller needs twelve days to fill the files that are kept by default. */
-    private static final long LIMITED_CHARS_PER_SECOND = 1024;
+    /** Only a request with many keys, or with long ones, has a longer record. */
+    private static final int SHORT_RECORD_CHARS = 1024;
 
-    private static final long LIMITED_BURST_CHARS = 128 << 10;
-    private static final int MAX_LIMITED_USERS = 10_000;
+    private static final int SHORTENED_KEY_CHARS = 128;
+
+    /** The records whose rate is limited for each user, because they could rotate older records out of the log. */
+    private enum Kind {
+        /** Calls that are rejected or need no permission. A user needs twelve days to fill the default files. */
+        UNPRIVILEGED(128 << 10, 1 << 10),
+        /** Long records. Beyond the limit, they are shortened. */
+        LONG(4 << 20, 8 << 10),
+        /** Permitted reads, which no quota limits. This is enough for about 250 per second. */
+        READ(16 << 20, 64 << 10);
+
+        final int burstChars;
+        final int charsPerSecond;
+
+        Kind(int burstChars, int charsPerSecond) {
+            this.burstChars = burstChars;
+            this.charsPerSecond = charsPerSecond;
+        }
+    }
+
+    private record AllowanceId(String user, Kind kind) {}
+
+    private static final int MAX_ALLOWANCES = 30_000;
 
     private final LogLineQueue queue = new LogLineQueue(MAX_QUEUED_LINES, MAX_QUEUED_CHARS);
     private final LogThrottle lossLog = new LogThrottle();
     private final LongConsumer onLost;
     private final ServerLog log;
 
-    /** By user. */
     @GuardedBy("this")
-    private final Map<String, Allowance> allowances = new HashMap<>();
+    private final Map<AllowanceId, Allowance> allowances = new HashMap<>();
 
+    /** The characters that one user may add for one kind of record. */
     private static final class Allowance {
-        private final TokenBucket chars =
-                new TokenBucket(LIMITED_BURST_CHARS, 1e9 / LIMITED_CHARS_PER_SECOND, System.nanoTime());
+        private final TokenBucket chars;
         private long skipped;
+
+        Allowance(Kind kind) {
+            this.chars = new TokenBucket(kind.burstChars, 1e9 / kind.charsPerSecond, System.nanoTime());
+        }
+
+        boolean isUsedUp() {
+            return chars.available(System.nanoTime()) <= 0;
+        }
     }
 
     /**
@@ -60,9 +90,23 @@ public final class AuditLog implements AutoCloseable {
         new LogWriter(queue, List.of(sink), count -> line(Map.of("lost-records", count))).start("audit-writer");
     }
 
-    /** Queues a record, with the current time in front. */
-    public void write(Map<String, Object> record) {
-        offer(line(record));
+    /** Queues the record of a permitted write, with the current time in front. It is never skipped. */
+    public void write(String user, Map<String, Object> record) {
+        offer(lineOf(user, record));
+    }
+
+    /** Queues the record of a permitted read, unless the user's reads exceed their rate. */
+    public void writeRead(String user, Map<String, Object> record) {
+        if (isTrusted(user)) {
+            write(user, record);
+        } else {
+            writeWithin(Kind.READ, user, record);
+        }
+    }
+
+    /** Without authentication, all clients are as powerful as root. */
+    private static boolean isTrusted(String user) {
+        return user.isEmpty() || user.equals("root");
     }
 
     /**
@@ -71,22 +115,58 @@ public final class AuditLog implements AutoCloseable {
      *
      * @param user empty for all anonymous callers
      */
-    public synchronized void writeLimited(String user, Map<String, Object> record) {
-        boolean hasRoom = allowances.size() < MAX_LIMITED_USERS || allowances.containsKey(user);
-        Allowance allowance = allowances.computeIfAbsent(hasRoom ? user : "", first -> new Allowance());
-        long now = System.nanoTime();
-        if (allowance.chars.available(now) <= 0) {
-            allowance.skipped++;
-            return;
+    public void writeLimited(String user, Map<String, Object> record) {
+        writeWithin(Kind.UNPRIVILEGED, user, record);
+    }
+
+    private void writeWithin(Kind kind, String user, Map<String, Object> record) {
+        Allowance allowance = allowanceOf(user, kind);
+        synchronized (allowance) {
+            if (allowance.isUsedUp()) {
+                allowance.skipped++;
+                return;
+            }
+            Map<String, Object> counted = new LinkedHashMap<>(record);
+            if (allowance.skipped > 0) {
+                counted.put("skipped", allowance.skipped);
+                allowance.skipped = 0;
+            }
+            String line = lineOf(user, counted);
+            allowance.chars.take(line.length(), System.nanoTime());
+            offer(line);
         }
-        Map<String, Object> counted = new LinkedHashMap<>(record);
-        if (allowance.skipped > 0) {
-            counted.put("skipped", allowance.skipped);
-            allowance.skipped = 0;
+    }
+
+    private synchronized Allowance allowanceOf(String user, Kind kind) {
+        AllowanceId own = new AllowanceId(user, kind);
+        boolean hasRoom = allowances.size() < MAX_ALLOWANCES || allowances.containsKey(own);
+        return allowances.computeIfAbsent(hasRoom ? own : new AllowanceId("", kind), first -> new Allowance(kind));
+    }
+
+    /** Returns the line of a record. If the user has had too many long records, only its first key remains. */
+    private String lineOf(String user, Map<String, Object> record) {
+        String line = line(record);
+        if (line.length() <= SHORT_RECORD_CHARS
+                || isTrusted(user)
+                || !(record.get("keys") instanceof Collection<?> keys)) {
+            return line;
         }
-        String line = line(counted);
-        allowance.chars.take(line.length(), now);
-        offer(line);
+        Allowance allowance = allowanceOf(user, Kind.LONG);
+        synchronized (allowance) {
+            if (!allowance.isUsedUp()) {
+                allowance.chars.take(line.length(), System.nanoTime());
+                return line;
+            }
+        }
+        Map<String, Object> shortened = new LinkedHashMap<>(record);
+        shortened.put(
+                "keys",
+                keys.stream()
+                        .limit(1)
+                        .map(key -> Ascii.truncate(key.toString(), SHORTENED_KEY_CHARS, "..."))
+                        .toList());
+        shortened.put("omitted-keys", (Long) record.getOrDefault("omitted-keys", 0L) + keys.size() - 1);
+        return line(shortened);
     }
 
     private void offer(String line) {
