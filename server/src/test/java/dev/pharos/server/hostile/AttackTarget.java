@@ -22,6 +22,9 @@ import java.util.function.BooleanSupplier;
  * the target closes the connections. Thread-safe.
  */
 public final class AttackTarget implements AutoCloseable {
+    /** Each of the well-behaved client's five requests must succeed twice while all attackers are connected. */
+    static final int MIN_ANSWERS = 10;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long REST_NANOS = 100_000_000;
 
@@ -136,12 +139,16 @@ public final class AttackTarget implements AutoCloseable {
      * Waits until the time is over, and all connections have finished or can't send any more. The attack outlasts the
      * client's current request, so that a starved request fails instead of succeeding after the attack.
      */
-    void awaitEnd(HonestClient client) throws InterruptedException {
+    int awaitEnd(HonestClient client) throws InterruptedException {
         awaitUntil("connect", () -> connecting.get() == 0);
+        int before = client.answers();
         LockSupport.parkNanos(time.toNanos());
         client.awaitCurrentRequest();
+        client.awaitAnswers(before + MIN_ANSWERS);
+        int answers = client.answers() - before;
         isOver = true;
         awaitUntil("end", () -> speaking.get() == 0 || System.nanoTime() - sentNanos > STUCK_NANOS);
+        return answers;
     }
 
     private static void awaitUntil(String what, BooleanSupplier condition) {

@@ -84,6 +84,8 @@ class AttackTest {
         System.out.println(attack + "\n  before: " + outcome.before() + "\n  during: " + outcome.during());
         assertThat(outcome.during().failures()).as(outcome.toString()).isEmpty();
         // Latencies depend on the machine, but a client that gets less than an answer a second is being starved.
-        assertThat((long) outcome.during().answers()).as(outcome.toString()).isGreaterThanOrEqualTo(TIME.toSeconds());
+        assertThat((long) outcome.answersUnderFullAttack())
+                .as(outcome.toString())
+                .isGreaterThanOrEqualTo(Math.max(AttackTarget.MIN_ANSWERS, TIME.toSeconds()));
     }
 }

@@ -40,7 +40,6 @@ final class AttackedServer implements AutoCloseable {
         ServerSettings setting = ServerSettings.in(folder)
                 .withJvm("-Xms384m", "-Xmx384m", "-XX:MaxDirectMemorySize=1152m")
                 .withJvm("-XX:-UseSerialGC", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50", "-XX:G1HeapRegionSize=4m")
-                // Free buffers in the caches of idle threads keep whole chunks allocated, which would look like a leak.
                 .withJvm("-Dio.netty.allocator.cacheTrimIntervalMillis=500")
                 .withJvm("-XX:+ExitOnOutOfMemoryError", "-XX:NativeMemoryTracking=summary");
         return new AttackedServer(TestServerProcess.start(setting));
@@ -51,7 +50,7 @@ final class AttackedServer implements AutoCloseable {
     }
 
     /** How the well-behaved client was served before and during the attack. */
-    record Outcome(ServiceQuality before, ServiceQuality during) {}
+    record Outcome(ServiceQuality before, ServiceQuality during, int answersUnderFullAttack) {}
 
     /** Runs an attack. Fails if the server ends, or keeps the memory that the attack used. */
     Outcome attack(Attack attack, Duration quiet, Duration time) throws InterruptedException {
@@ -63,15 +62,16 @@ final class AttackedServer implements AutoCloseable {
         client.service();
         LockSupport.parkNanos(quiet.toNanos());
         ServiceQuality before = client.service();
+        int answers;
         try (AttackTarget target = new AttackTarget(server.setting().ports(), proxy.port(), time)) {
             attack.on(target);
-            target.awaitEnd(client);
+            answers = target.awaitEnd(client);
             assertThat(server.isAlive()).as(server::describe).isTrue();
         }
         ServiceQuality during = client.service();
         assertThat(server.isAlive()).as(server::describe).isTrue();
         lastMeasured = awaitMemory(resources);
-        return new Outcome(before, during);
+        return new Outcome(before, during, answers);
     }
 
     private ProcessResources awaitMemory(ProcessResources before) {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -26,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
  * of the machine. Runs on its own thread.
  */
 final class HonestClient implements AutoCloseable {
+
     private static final long PAUSE_NANOS = 2_000_000;
 
     /** A shared machine may stall for several seconds. A server that starves a client does so for longer. */
@@ -172,6 +174,18 @@ final class HonestClient implements AutoCloseable {
                         .setRangeEnd(ReaderAttack.LARGE.getRangeEnd())
                         .build());
         attack.prepare(connection);
+    }
+
+    synchronized int answers() {
+        return nanos.size();
+    }
+
+    /** Waits until {@link #answers} has reached a number, but at most as long as one request may take. */
+    synchronized void awaitAnswers(int count) throws InterruptedException {
+        long deadline = System.nanoTime() + CONNECTION_TIMEOUT.toNanos();
+        while (nanos.size() < count && deadline - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
     }
 
     synchronized void awaitCurrentRequest() throws InterruptedException {
