@@ -1,6 +1,7 @@
 package dev.pharos.server;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
 import dev.pharos.kvstore.activestore.ActiveStore;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreCallbacks;
@@ -29,6 +30,7 @@ import dev.pharos.kvstore.watch.WatchHub.WatchHubContext;
 import dev.pharos.raft.node.RaftNode;
 import dev.pharos.raft.storage.LogIdentity;
 import dev.pharos.raft.storage.MemberStorage;
+import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.server.api.console.WebConsole;
 import dev.pharos.server.api.gateway.JsonGateway.ResponseMemoryLimiter;
 import dev.pharos.server.api.http.HttpRouter.Monitoring;
@@ -478,13 +480,15 @@ public final class KvServer implements AutoCloseable {
         resources.register(new ShutdownLeaderTransfer(member, membership, componentOptions, log)::run);
         resources.register(CorruptionCheckScheduler.start(options, member, peerHashes, log));
         ClusterMonitor monitor = diagnostics.monitor();
+        apis.startMaintenance(monitor);
         AutoCompactionTask.start(
                 options.storage().compaction().retention(),
                 monitor.timeline()::revisionAgo,
                 member,
                 monitor.executor(),
                 log);
-        apis.startMaintenance(monitor);
+        long millis = HeapBudget.REBALANCE_INTERVAL.toMillis();
+        repeat(pools.timer(), connectionLimits::protectDirectMemory, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     private void openClientEndpoints(
@@ -518,6 +522,7 @@ public final class KvServer implements AutoCloseable {
         clientEndpoints.open(multiplexer.allServices(), inProcessServer, http);
         clientResources.register(clientEndpoints::close);
         componentOptions.memory().budget().parts().forEach(metrics.serverInfo()::memoryPart);
+        metrics.serverInfo().memoryPart(componentOptions.memory().directMemory());
         resources.register(() -> clientEndpoints.drain(() -> {
             multiplexer.stop();
             services.endStreams();

@@ -6,6 +6,7 @@ import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.ConnectionMetrics;
 import dev.pharos.server.observation.metrics.ConnectionMetrics.ConnectionCounts;
+import dev.pharos.wire.internal.FairBudget;
 
 /**
  * The connection limits for clients, peers and monitoring. Rejected connections are counted and logged at a limited
@@ -14,6 +15,8 @@ import dev.pharos.server.observation.metrics.ConnectionMetrics.ConnectionCounts;
 public final class ConnectionLimits {
     private final ConnectionMetrics metrics;
     private final ServerLog log;
+    private final ComponentOptions options;
+    private final FairBudget clientMemory;
     private final ConnectionLimit clients;
     private final ConnectionLimit peers;
     private final ConnectionLimit monitoring;
@@ -23,8 +26,10 @@ public final class ConnectionLimits {
         int perAddress = options.options().service().limits().maxConnectionsPerAddress();
         this.metrics = metrics;
         this.log = log;
+        this.options = options;
+        this.clientMemory = options.memory().connections();
         this.clients = createLimit("clients", options.maxClientConnections(), perAddress, WhenFull.REJECT)
-                .chargedTo(options.memory().connections(), options.bytesPerConnection());
+                .chargedTo(clientMemory, options.bytesPerConnection());
         this.peers = createLimit("peers", files.peers(), Integer.MAX_VALUE, WhenFull.EVICT_SILENT);
         this.monitoring = createLimit("monitoring", files.monitoring(), Integer.MAX_VALUE, WhenFull.EVICT_SILENT);
         log.info("allocated the open file limit")
@@ -54,6 +59,15 @@ public final class ConnectionLimits {
         });
         counts.open().setSource(limit::openConnections);
         return limit;
+    }
+
+    /** While direct memory is short, closes the newest connections of the tenants that have the most. Call it periodically. */
+    public void protectDirectMemory() {
+        long guaranteedBytes = options.memory().guaranteedConnections() * options.bytesPerConnection();
+        long usedBytes = clientMemory.usedBytes();
+        if (usedBytes > guaranteedBytes && options.memory().isShortOfDirectMemory()) {
+            clientMemory.evictDownTo(Math.max(guaranteedBytes, usedBytes / 8 * 7));
+        }
     }
 
     public ConnectionLimit clients() {

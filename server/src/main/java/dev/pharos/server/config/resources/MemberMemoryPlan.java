@@ -16,11 +16,13 @@ import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.internal.Tenant;
 import io.netty.util.internal.PlatformDependent;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Divides the heap of a member. Every limit that depends on the size of the heap is in this file, with its reason.
+ * Divides the heap and the direct memory of a member. Every limit that depends on them is here, with its reason.
  *
  * <p>The <em>state</em> of a member arrives through the Raft log, so the member cannot reject it. Its limits together
  * fit into the budget, which the constructor checks. Whatever the state does not use at the moment is the pool from
@@ -48,7 +50,11 @@ public final class MemberMemoryPlan {
 
     private static final long MIN_PEER_MESSAGE_BYTES = 16 * MIB;
 
+    /** What a hostile connection can hold in incomplete frames and unread data without being charged for it. */
+    private static final long MAX_CONNECTION_BUFFER_BYTES = 200 * 1024;
+
     private final long heapBytes;
+    private final long directBytes = PlatformDependent.maxDirectMemory();
     private final long maxMessageBytes;
     private final HeapBudget budget;
 
@@ -285,11 +291,38 @@ public final class MemberMemoryPlan {
         return budget.share(client + "-responses", Math.max(16 * MIB, heapBytes / 32));
     }
 
-    // Direct memory, which is outside the heap and its budget. These limits leave a sixteenth for Netty's buffers.
+    // Direct memory, which is outside the heap and its budget. The launcher allows three times the heap. One half is
+    // for
+    // responses, and the other half for the buffers of the connections.
+
+    /** The number of connections whose buffers always fit. Ordinary connections need far less, so more may be open. */
+    long guaranteedConnections() {
+        return directBytes / 2 / MAX_CONNECTION_BUFFER_BYTES;
+    }
+
+    /** Returns whether the connections beyond {@link #guaranteedConnections} must give way. */
+    boolean isShortOfDirectMemory() {
+        return usedDirectBytes() > directBytes / 4 * 3;
+    }
+
+    /** Returns the use and the limit of direct memory, for diagnostics. */
+    public HeapBudget.Part directMemory() {
+        return new HeapBudget.Part("direct", false, directBytes, MemberMemoryPlan::usedDirectBytes);
+    }
+
+    /** Depending on the JDK, Netty allocates either through the JDK's pool or by itself. */
+    private static long usedDirectBytes() {
+        return Math.max(
+                PlatformDependent.usedDirectMemory(),
+                ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                        .filter(pool -> pool.getName().equals("direct"))
+                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                        .sum());
+    }
 
     /** Long responses, which are read from the store while they are sent. */
     public ResponseLimits responses(FairExecutor readers) {
-        return new ResponseLimits(readers, new FairBudget(PlatformDependent.maxDirectMemory() / 2), rejectedCalls());
+        return new ResponseLimits(readers, new FairBudget(directBytes / 4), rejectedCalls());
     }
 
     /**
@@ -302,11 +335,11 @@ public final class MemberMemoryPlan {
 
     /** Unread responses of streams. */
     public FairBudget streamBuffers() {
-        return new FairBudget(PlatformDependent.maxDirectMemory() / 4);
+        return new FairBudget(directBytes / 8);
     }
 
     /** Unread responses of multiplexed streams, which must continue while a tenant doesn't read its watches. */
     public FairBudget multiplexBuffers() {
-        return new FairBudget(PlatformDependent.maxDirectMemory() / 8);
+        return new FairBudget(directBytes / 16);
     }
 }

@@ -18,7 +18,7 @@ public final class ServerInfoMetrics extends MetricRegistry {
             counter("pharos_delayed_writes_total", "Writes that were delayed to keep the minimum history.");
     public final Gauge authRevision = gauge("etcd_debugging_auth_revision", "Revision of the authentication store.");
     private final LabelledMetric<Gauge> memory =
-            gauges("pharos_memory_bytes", "Heap used by a part of the memory plan.", "part");
+            gauges("pharos_memory_bytes", "Memory used by a part of the memory plan.", "part");
     private final LabelledMetric<Gauge> memoryLimits =
             gauges("pharos_memory_limit_bytes", "Heap limit of a part of the memory plan.", "part");
     private final LabelledMetric<Gauge> versions =
