@@ -3,6 +3,7 @@ package dev.pharos.agent.etcd;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.runtime.budget.ConnectionCloser;
@@ -12,7 +13,9 @@ import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.Tenant;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -68,6 +71,7 @@ final class CallLimits implements ServerInterceptor {
         this.rejectionMemory = memory.endpointRejections();
         this.budgets = new ChargedCall.Budgets(
                 memory.endpointCalls(maxRequestBytes),
+                memory.budget().releaseReserve(),
                 memory.endpointBuffers(),
                 response -> ((byte[]) response).length);
     }
@@ -237,8 +241,16 @@ final class CallLimits implements ServerInterceptor {
             long fieldBytes = call.getMethodDescriptor().getSchemaDescriptor() instanceof Descriptor type
                     ? FieldCount.check(new ByteArrayInputStream(request), type, MAX_OPERATIONS)
                     : 0;
-            if (!call.tryHoldRequest(2L * request.length + fieldBytes)) {
+            if (!call.tryHoldRequest(2L * request.length + fieldBytes, () -> isRelease(request))) {
                 throw overdrawn();
+            }
+        }
+
+        private boolean isRelease(byte[] request) {
+            try {
+                return !Rpc.TXN.is(call.getMethodDescriptor()) || Rpc.TXN.releases(TxnRequest.parseFrom(request));
+            } catch (InvalidProtocolBufferException malformed) {
+                return false;
             }
         }
 

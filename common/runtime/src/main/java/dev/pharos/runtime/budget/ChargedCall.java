@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.Tenant;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -14,9 +15,11 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,9 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private static final int CALL_BYTES = 2560;
 
     private static final int INCLUDED_REQUEST_BYTES = 512;
+
+    /** The largest headers, and the largest decoded request, that may use the reserve. */
+    private static final int MAX_RELEASE_BYTES = 64 * 1024;
 
     /** A Raft node accepts this many pending proposals. No tenant may use all of them, whatever the heap size. */
     private static final int MAX_UNARY_CALLS = 50_000;
@@ -48,10 +54,12 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
      * The memory of all calls of a server.
      *
      * @param calls heap memory for open calls and what they hold
+     * @param releases the reserve for calls that release something although their share is full
      * @param unsent native memory for the responses of streams
      * @param responseBytes returns the length of a response
      */
-    public record Budgets(FairBudget calls, FairBudget unsent, ToLongFunction<Object> responseBytes) {}
+    public record Budgets(
+            FairBudget calls, FairBudget releases, FairBudget unsent, ToLongFunction<Object> responseBytes) {}
 
     /**
      * The transport of a call.
@@ -65,12 +73,20 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             ScheduledExecutorService loop,
             @Nullable Runnable reset) {}
 
-    /** Unary calls count as another connection, so that they continue when the streams of a proxy fill its share. */
-    private record UnaryCalls(Object connection) {}
+    /**
+     * Streams, waiting calls and other calls count as three connections. The calls that end a wait can thus continue when
+     * the waits, or the streams of a proxy, have filled their share.
+     */
+    private record UnaryCalls(Object connection, boolean mayWait) {}
 
     private final Budgets budgets;
     private final Transport transport;
     private final Account memory;
+    private final boolean mayRelease;
+
+    /** Null unless the share had no room for this call. */
+    @GuardedBy("this")
+    private @Nullable Account reserve;
 
     /** Null for a call with one response. */
     private final @Nullable ResponseStream stream;
@@ -91,8 +107,11 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         this.transport = transport;
         boolean isUnary = call.getMethodDescriptor().getType().serverSendsOneMessage();
 
-        this.memory =
-                budgets.calls().open(tenant, isUnary ? new UnaryCalls(transport.connection()) : transport.connection());
+        Optional<Rpc> rpc = Rpc.named(call.getMethodDescriptor().getFullMethodName());
+        boolean mayWait = rpc.isPresent() && rpc.get().has(Rpc.Trait.WAITS);
+        this.mayRelease = rpc.isPresent() && rpc.get().mayRelease();
+        this.memory = budgets.calls()
+                .open(tenant, isUnary ? new UnaryCalls(transport.connection(), mayWait) : transport.connection());
         this.stream = isUnary ? null : new ResponseStream();
     }
 
@@ -131,12 +150,22 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /** Charges for the open call. If the tenant has no room for it, the caller must close the call. */
     public boolean tryAdmit(Metadata headers) {
-        long bytes = Math.max(CALL_BYTES, stream == null ? budgets.calls().capacityBytes() / MAX_UNARY_CALLS : 0)
-                + Objects.requireNonNullElse(getAuthority(), "").length();
+        long callBytes = Math.max(CALL_BYTES, stream == null ? budgets.calls().capacityBytes() / MAX_UNARY_CALLS : 0);
+        long bytes = callBytes + Objects.requireNonNullElse(getAuthority(), "").length();
         for (byte[] part : InternalMetadata.serialize(headers)) {
             bytes += 2L * part.length + 16;
         }
-        return memory.tryCharge(bytes);
+        return memory.tryCharge(bytes) || tryChargeReserve(bytes - callBytes + CALL_BYTES);
+    }
+
+    private synchronized boolean tryChargeReserve(long bytes) {
+        if (!mayRelease || bytes > MAX_RELEASE_BYTES || memory.tenant().isAnonymous()) {
+            return false;
+        }
+        if (reserve == null) {
+            reserve = budgets.releases().open(memory.tenant(), transport.connection());
+        }
+        return reserve.tryCharge(bytes);
     }
 
     /**
@@ -144,13 +173,14 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
      * room can still renew its leases.
      *
      * @param heapBytes the heap size of the parsed request
+     * @param isRelease whether the request releases something; only asked if the share is full
      */
-    public synchronized boolean tryHoldRequest(long heapBytes) {
+    public synchronized boolean tryHoldRequest(long heapBytes, BooleanSupplier isRelease) {
         long growth = Math.max(0, heapBytes - INCLUDED_REQUEST_BYTES) - requestBytes;
         if (growth < 0) {
             memory.release(-growth);
-        } else if (growth > 0 && !memory.tryCharge(growth)) {
-            return false;
+        } else if (reserve != null || (growth > 0 && !memory.tryCharge(growth))) {
+            return tryChargeReserve(growth) && isRelease.getAsBoolean();
         }
         requestBytes += growth;
         return true;
@@ -172,6 +202,9 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     public synchronized void release() {
         if (--references == 0) {
             memory.close();
+            if (reserve != null) {
+                reserve.close();
+            }
         }
     }
 

@@ -27,6 +27,9 @@ public final class HeapBudget {
     /** Enough for a tenant with a few locks, registrations and watches. */
     private static final long MIN_SHARE_BYTES = 128 << 10;
 
+    /** Enough for a few hundred concurrent calls. */
+    private static final long RELEASE_RESERVE_BYTES = 2 << 20;
+
     private final long capacityBytes;
     private final FairBudget pool;
     private final List<Part> parts = new CopyOnWriteArrayList<>();
@@ -77,6 +80,13 @@ public final class HeapBudget {
         FairBudget budget = new FairBudget(pool, limitBytes, 0, onRejection);
         parts.add(new Part(name, true, limitBytes, budget::usedBytes));
         return budget;
+    }
+
+    /** Declares the reserve for calls that release something. It reduces the pool, so it has room when that is full. */
+    public FairBudget releaseReserve() {
+        FairBudget reserve = new FairBudget(RELEASE_RESERVE_BYTES);
+        measure("releases", RELEASE_RESERVE_BYTES, reserve::usedBytes);
+        return reserve;
     }
 
     /** Adjusts the pool to the measured parts, and evicts if that would otherwise leave small tenants no room. */

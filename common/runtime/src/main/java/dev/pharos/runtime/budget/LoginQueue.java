@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 /**
  * Paces the logins that a proxy makes for its clients. Members throttle the failed logins of an address, and those of a
  * user from that address. This queue stays below both rates, and lets its clients take turns, so that the wrong
- * passwords of one client do not lock out the others. Owned by the event loop.
+ * passwords of one client do not lock out the others. Only a few logins run concurrently, and a failed login holds its
+ * slot and its name for a second. The newest login of a client comes first. Owned by the event loop.
  */
 public final class LoginQueue {
     private static final int MAX_RUNNING = 4;

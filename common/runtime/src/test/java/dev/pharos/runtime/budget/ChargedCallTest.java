@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 class ChargedCallTest {
     private static final int CAPACITY = 1 << 20;
 
-    private final ChargedCall.Budgets budgets =
-            new ChargedCall.Budgets(new FairBudget(CAPACITY), new FairBudget(CAPACITY), bytes -> (Integer) bytes);
+    private final ChargedCall.Budgets budgets = new ChargedCall.Budgets(
+            new FairBudget(CAPACITY), new FairBudget(CAPACITY), new FairBudget(CAPACITY), bytes -> (Integer) bytes);
     private final Queue<Runnable> checks = new ArrayDeque<>();
     private final ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(1) {
         @Override
@@ -137,8 +137,8 @@ class ChargedCallTest {
     @Test
     void charges_end_with_the_call_and_with_the_work_that_outlives_it() {
         Stream stream = new Stream("user");
-        assertThat(stream.call.tryHoldRequest(CAPACITY)).isFalse();
-        assertThat(stream.call.tryHoldRequest(CAPACITY / 4)).isTrue();
+        assertThat(stream.call.tryHoldRequest(CAPACITY, () -> false)).isFalse();
+        assertThat(stream.call.tryHoldRequest(CAPACITY / 4, () -> false)).isTrue();
         stream.call.sendMessage(1);
         stream.call.retain();
 

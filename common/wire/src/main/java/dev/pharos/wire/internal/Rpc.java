@@ -12,6 +12,7 @@ import static dev.pharos.wire.internal.Rpc.Requirement.USER;
 import static dev.pharos.wire.internal.Rpc.Trait.LOCAL;
 import static dev.pharos.wire.internal.Rpc.Trait.MULTIPLEXED;
 import static dev.pharos.wire.internal.Rpc.Trait.ON_LEARNER;
+import static dev.pharos.wire.internal.Rpc.Trait.RELEASES;
 import static dev.pharos.wire.internal.Rpc.Trait.WAITS;
 
 import com.google.protobuf.ByteString;
@@ -66,13 +67,13 @@ public enum Rpc {
     RANGE("etcdserverpb.KV/Range", READ, FOOTPRINT, MULTIPLEXED, ON_LEARNER),
     RANGE_STREAM("etcdserverpb.KV/RangeStream", READ, FOOTPRINT),
     PUT("etcdserverpb.KV/Put", WRITE, FOOTPRINT, MULTIPLEXED),
-    DELETE_RANGE("etcdserverpb.KV/DeleteRange", WRITE, FOOTPRINT, MULTIPLEXED),
+    DELETE_RANGE("etcdserverpb.KV/DeleteRange", WRITE, FOOTPRINT, MULTIPLEXED, RELEASES),
     TXN("etcdserverpb.KV/Txn", READ_OR_WRITE, FOOTPRINT, MULTIPLEXED),
     COMPACT("etcdserverpb.KV/Compact", WRITE, ROOT),
     WATCH("etcdserverpb.Watch/Watch", READ, FOOTPRINT, WAITS),
 
     LEASE_GRANT("etcdserverpb.Lease/LeaseGrant", WRITE, USER, MULTIPLEXED),
-    LEASE_REVOKE("etcdserverpb.Lease/LeaseRevoke", WRITE, USER, MULTIPLEXED),
+    LEASE_REVOKE("etcdserverpb.Lease/LeaseRevoke", WRITE, USER, MULTIPLEXED, RELEASES),
     LEASE_KEEP_ALIVE("etcdserverpb.Lease/LeaseKeepAlive", UNLOGGED, USER),
     LEASE_TIME_TO_LIVE("etcdserverpb.Lease/LeaseTimeToLive", READ, USER),
     LEASE_LEASES("etcdserverpb.Lease/LeaseLeases", READ, USER, LOCAL),
@@ -111,16 +112,16 @@ public enum Rpc {
     ROLE_REVOKE_PERMISSION("etcdserverpb.Auth/RoleRevokePermission", WRITE, ROOT),
 
     LOCK("v3lockpb.Lock/Lock", WRITE, FOOTPRINT, WAITS),
-    UNLOCK("v3lockpb.Lock/Unlock", WRITE, FOOTPRINT),
+    UNLOCK("v3lockpb.Lock/Unlock", WRITE, FOOTPRINT, RELEASES),
     CAMPAIGN("v3electionpb.Election/Campaign", WRITE, FOOTPRINT, WAITS),
     PROCLAIM("v3electionpb.Election/Proclaim", WRITE, FOOTPRINT),
-    RESIGN("v3electionpb.Election/Resign", WRITE, FOOTPRINT),
+    RESIGN("v3electionpb.Election/Resign", WRITE, FOOTPRINT, RELEASES),
     LEADER("v3electionpb.Election/Leader", READ, FOOTPRINT),
     OBSERVE("v3electionpb.Election/Observe", READ, FOOTPRINT, WAITS),
 
     MULTIPLEX("pharospb.Calls/Multiplex", UNLOGGED, FOOTPRINT, ON_LEARNER),
     AWAIT_TURN("pharospb.Turns/AwaitTurn", READ, FOOTPRINT, WAITS, MULTIPLEXED),
-    RELEASE("pharospb.Turns/Release", WRITE, FOOTPRINT, MULTIPLEXED),
+    RELEASE("pharospb.Turns/Release", WRITE, FOOTPRINT, MULTIPLEXED, RELEASES),
     ADD("pharospb.Counters/Add", WRITE, FOOTPRINT, MULTIPLEXED),
     CLAIM("pharospb.Queues/Claim", WRITE, FOOTPRINT, WAITS, MULTIPLEXED),
     FOLLOW("pharospb.Followers/Follow", WRITE, USER),
@@ -175,6 +176,8 @@ public enum Rpc {
         /** Learners serve the method. They reject the linearizable form of a range themselves. */
         ON_LEARNER,
 
+        /** The method frees something that other clients may be waiting for; see {@link Rpc#releases}. */
+        RELEASES,
         /** A member accepts the method without a leader. */
         LOCAL
     }
@@ -292,6 +295,20 @@ public enum Rpc {
             }
         }
         return true;
+    }
+
+    /** Returns whether some requests of this method free a lock, a claim, a registration or a lease. */
+    public boolean mayRelease() {
+        return this == TXN || has(RELEASES);
+    }
+
+    /** Returns whether a request frees something. A transaction does if it deletes a key. */
+    public boolean releases(Object request) {
+        return this == TXN ? ((TxnRequest) request).getSuccessList().stream().anyMatch(Rpc::deletes) : mayRelease();
+    }
+
+    private static boolean deletes(RequestOp operation) {
+        return operation.hasRequestDeleteRange() || TXN.releases(operation.getRequestTxn());
     }
 
     /** Returns whether a member serves a request of this method even if it has no leader. */

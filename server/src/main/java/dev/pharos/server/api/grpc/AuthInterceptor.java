@@ -103,10 +103,13 @@ public final class AuthInterceptor implements ServerInterceptor {
         this.authenticator = authenticator;
         this.auditLog = auditLog.orElse(null);
         this.rules = new AccessRules(limits.maxTxnOperations());
-        this.budgets =
-                new ChargedCall.Budgets(limits.callMemory(), limits.plan().streamBuffers(), AuthorizedCall::sizeOf);
-        this.carrierBudgets =
-                new ChargedCall.Budgets(limits.callMemory(), limits.plan().multiplexBuffers(), budgets.responseBytes());
+        this.budgets = new ChargedCall.Budgets(
+                limits.callMemory(),
+                limits.plan().budget().releaseReserve(),
+                limits.plan().streamBuffers(),
+                AuthorizedCall::sizeOf);
+        this.carrierBudgets = new ChargedCall.Budgets(
+                limits.callMemory(), budgets.releases(), limits.plan().multiplexBuffers(), budgets.responseBytes());
         services.forEach(service -> service.getServiceDescriptor().getMethods().forEach(Rpc::of));
     }
 
@@ -208,7 +211,10 @@ public final class AuthInterceptor implements ServerInterceptor {
                 identifyAgain();
                 // Rejecting a batch would end the calls of earlier batches, so the stream charges for the batch and
                 // declines its calls.
-                if (call.rpc() != Rpc.MULTIPLEX && !call.charged().tryHoldRequest(retainedBytes(request))) {
+                if (call.rpc() != Rpc.MULTIPLEX
+                        && !call.charged()
+                                .tryHoldRequest(
+                                        retainedBytes(request), () -> call.rpc().releases(request))) {
                     call.reject(call.memoryShareExceeded());
                     return;
                 }
