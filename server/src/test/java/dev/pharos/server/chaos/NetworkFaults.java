@@ -1,7 +1,7 @@
 package dev.pharos.server.chaos;
 
-import dev.pharos.server.chaos.network.LinkCondition;
-import dev.pharos.server.chaos.network.Route;
+import dev.pharos.testkit.network.LinkCondition;
+import dev.pharos.testkit.network.Route;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

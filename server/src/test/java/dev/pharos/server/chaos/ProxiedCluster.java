@@ -1,7 +1,7 @@
 package dev.pharos.server.chaos;
 
 import dev.pharos.kvstore.datadir.DurableDirectories;
-import dev.pharos.server.chaos.network.ProxyNetwork;
+import dev.pharos.testkit.network.ProxyNetwork;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;

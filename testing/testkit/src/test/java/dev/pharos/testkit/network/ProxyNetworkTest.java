@@ -1,4 +1,4 @@
-package dev.pharos.server.chaos.network;
+package dev.pharos.testkit.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

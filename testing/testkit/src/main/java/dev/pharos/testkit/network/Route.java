@@ -1,4 +1,4 @@
-package dev.pharos.server.chaos.network;
+package dev.pharos.testkit.network;
 
 /** The direction from one member to another one; both are names. */
 public record Route(String from, String to) {

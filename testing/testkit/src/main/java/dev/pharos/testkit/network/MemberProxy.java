@@ -1,4 +1,4 @@
-package dev.pharos.server.chaos.network;
+package dev.pharos.testkit.network;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,6 +3,9 @@
  * members know only the address of that. A {@code LinkCondition} determines what happens to
  * the data between two members.
  *
- * <p>Threads: one for each proxy and two for each connection. {@code Network} is thread-safe.
+ * <p>Threads: one for each proxy and two for each connection. {@code ProxyNetwork} is thread-safe.
  */
-package dev.pharos.server.chaos.network;
+@NullMarked
+package dev.pharos.testkit.network;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.pharos.server.chaos.network;
+package dev.pharos.testkit.network;
 
 /**
  * The network condition from one member to another one.
