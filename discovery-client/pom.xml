@@ -61,5 +61,10 @@
       <artifactId>pharos-testservers</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pharos</groupId>
+      <artifactId>pharos-failpoints</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -8,6 +8,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Runs a main class of this class path in its own process, which can be killed, suspended and resumed. */
@@ -24,6 +25,10 @@ public final class JavaProcess implements AutoCloseable {
      * @param log the file for its output
      */
     public static JavaProcess start(Class<?> main, Path log, String... arguments) {
+        return start(main, log, Map.of(), arguments);
+    }
+
+    static JavaProcess start(Class<?> main, Path log, Map<String, String> environment, String... arguments) {
         List<String> command = TestJvm.command(main.getName(), "-Xmx256m");
         command.addAll(List.of(arguments));
         try {
@@ -33,6 +38,7 @@ public final class JavaProcess implements AutoCloseable {
                     .redirectOutput(Redirect.appendTo(log.toFile()));
             // They would name the port to register.
             program.environment().keySet().removeAll(Set.of("SERVER_PORT", "PORT"));
+            program.environment().putAll(environment);
             return new JavaProcess(program.start());
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -43,6 +49,10 @@ public final class JavaProcess implements AutoCloseable {
     public void terminate() throws InterruptedException {
         process.destroy();
         process.waitFor();
+    }
+
+    long pid() {
+        return process.pid();
     }
 
     public boolean isAlive() {
