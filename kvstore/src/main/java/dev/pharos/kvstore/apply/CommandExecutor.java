@@ -125,8 +125,11 @@ final class CommandExecutor {
     }
 
     private AppliedResult executeOnKeys(InternalRaftRequest request, CommandContext command) {
-        ReadMeter responseReads =
-                new ReadMeter(ApplyCost.MAX_VISITED_KEYS, store.memoryLimits().txnReadBytes());
+        ReadMeter responseReads = request.hasLimits()
+                ? new ReadMeter(
+                        request.getLimits().getVisitedKeys(),
+                        request.getLimits().getReadBytes())
+                : new ReadMeter(ApplyCost.MAX_VISITED_KEYS, store.memoryLimits().txnReadBytes());
         KvCommandExecutor executor =
                 new KvCommandExecutor(command.txn(), leases, command.isAwaited(), reads, responseReads);
         Message response = responseOf(request, executor, command);

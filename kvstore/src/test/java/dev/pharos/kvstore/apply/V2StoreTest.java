@@ -19,6 +19,7 @@ import dev.pharos.kvstore.v2store.V2SnapshotReader;
 import dev.pharos.kvstore.v2store.V2SnapshotWriter;
 import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.raft.model.MembershipChange.StepKind;
+import dev.pharos.wire.proto.etcdserverpb.ApplyLimits;
 import dev.pharos.wire.proto.etcdserverpb.Request;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -179,6 +180,23 @@ class V2StoreTest {
         }
 
         assertThat(remaining).containsExactly(700, 200, 0);
+    }
+
+    @Test
+    void an_expiry_leaves_the_nodes_beyond_its_limit_to_the_next_one() {
+        for (int i = 0; i < 5; i++) {
+            apply(request("PUT", "/k" + i).setVal("v".repeat(1000)).setExpiration(TIME));
+        }
+        Request.Builder limited = sync(TIME)
+                .setLimits(ApplyLimits.newBuilder()
+                        .setMembership(MachineUnderTest.MEMBER)
+                        .setChangedBytes(2500));
+
+        apply(limited);
+        assertThat(keys()).containsExactly("/k3", "/k4");
+        assertThat(machine.machine().requiresSnapshotForNewMembers()).isTrue();
+        apply(limited);
+        assertThat(keys()).isEmpty();
     }
 
     @Test
