@@ -11,8 +11,11 @@ import dev.pharos.client.TlsOptions;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.wire.internal.tls.PemFiles.Identity;
+import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
+import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import java.io.IOException;
@@ -20,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -389,6 +393,27 @@ final class ProxySecurityTest {
 
             TestAgent.await(() -> assertThat(agent.call("GET", "/health", "").body())
                     .contains("rejects reads for --follow", "config/", "permission denied"));
+        }
+    }
+
+    @Test
+    void the_wrong_passwords_of_one_client_do_not_lock_out_another() throws Exception {
+        try (LocalCluster cluster = startCluster();
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                TestProxy proxy = startWithUsers(cluster, direct);
+                RawClient attacker = RawClient.connect(proxy.endpoint());
+                RawClient honest = RawClient.connect(proxy.endpoint())) {
+            var guesses = IntStream.range(0, 300)
+                    .mapToObj(i -> AuthGrpc.newFutureStub(attacker.channel())
+                            .authenticate(AuthenticateRequest.newBuilder()
+                                    .setName("guess" + i)
+                                    .setPassword("wrong")
+                                    .build()))
+                    .toList();
+            Await.until(() -> guesses.stream().filter(guess -> guess.isDone()).count() >= 100);
+
+            assertThat(honest.as("alice").get("app/secret")).isEqualTo("1");
+            assertThat(honest.as("bob").get("app/bob/a")).isEqualTo("2");
         }
     }
 }

@@ -16,6 +16,7 @@ import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.TestServerProcess;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
+import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.HashKVRequest;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
@@ -23,6 +24,7 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
+import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import io.grpc.CallOptions;
@@ -41,7 +43,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -106,6 +110,31 @@ class ExtremeRequestsTest {
                     .isEqualTo("INVALID_ARGUMENT etcdserver: too many operations in txn request");
         }
         assertThat(client.get("a").getCount()).isZero();
+    }
+
+    @Test
+    void a_nested_transaction_that_only_reads_stays_out_of_the_log_and_has_a_limit() {
+        client.putMany("data/", 2_000, "v");
+        long index =
+                client.maintenance().status(StatusRequest.getDefaultInstance()).getRaftIndex();
+        Compare all = Compare.newBuilder()
+                .setKey(ByteString.copyFromUtf8("data/"))
+                .setRangeEnd(ByteString.copyFromUtf8("data0"))
+                .setTarget(Compare.CompareTarget.VALUE)
+                .setValue(ByteString.copyFromUtf8("v"))
+                .build();
+        IntFunction<TxnResponse> compare = times -> client.kv()
+                .txn(txn(op(TxnRequest.newBuilder()
+                        .addAllCompare(Collections.nCopies(times, all))
+                        .build())));
+
+        assertThat(compare.apply(2).getResponses(0).getResponseTxn().getSucceeded())
+                .isTrue();
+        assertThat(errorOf(() -> compare.apply(2_000))).endsWith("request is too large");
+        assertThat(client.maintenance()
+                        .status(StatusRequest.getDefaultInstance())
+                        .getRaftIndex())
+                .isEqualTo(index);
     }
 
     private void putNested(int levels) {

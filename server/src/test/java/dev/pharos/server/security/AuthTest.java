@@ -334,6 +334,25 @@ class AuthTest {
 
     @Test
     @Tag("long")
+    void long_records_of_a_user_are_shortened_before_they_fill_the_audit_log() throws Exception {
+        Path file = folder.resolve("audit.log");
+        UserClient app = start(1, "--audit-log=" + file);
+        String reads = IntStream.range(0, 128)
+                .mapToObj(i -> "success {request_range {key: 'app/%d%s'}}".formatted(i, "\\001".repeat(250)))
+                .collect(Collectors.joining());
+
+        for (int i = 0; i < 60; i++) {
+            app.call("Txn", reads);
+        }
+        app.call("Range", "key: 'app/later'");
+        resources.close();
+
+        assertThat(Files.size(file)).isLessThan(6 << 20);
+        assertThat(Files.readString(file)).contains("\"omitted-keys\":127", "app/later");
+    }
+
+    @Test
+    @Tag("long")
     void a_user_cannot_flush_the_audit_log_with_calls_that_take_no_rights() throws Exception {
         Path file = folder.resolve("audit.log");
         UserClient app = start(1, "--audit-log=" + file);

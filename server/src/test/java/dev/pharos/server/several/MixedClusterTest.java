@@ -1,11 +1,13 @@
 package dev.pharos.server.several;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.several.ClusterProcessMember.Program;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.pharospb.AddRequest;
 import dev.pharos.wire.proto.pharospb.AddResponse;
 import dev.pharos.wire.proto.pharospb.CountersGrpc;
@@ -15,6 +17,7 @@ import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -223,5 +226,37 @@ class MixedClusterTest {
                 writer.assertNothingIsLost(member);
             }
         }
+    }
+
+    @Test
+    void a_new_etcd_member_does_not_apply_an_entry_that_pharos_rejected_for_its_cost() throws Exception {
+        ClusterProcessMember first =
+                cluster.make(Program.PHAROS, plain -> plain.withFlags(UNCHECKED).withJvm("-Xmx100m"));
+        cluster.found(List.of(first));
+        TxnRequest.Builder rewrite = TxnRequest.newBuilder();
+        for (int i = 0; i <= 12; i++) {
+            first.put("k" + i, "v".repeat(i == 0 ? 1 : 1_000_000));
+            rewrite.addSuccessBuilder()
+                    .getRequestPutBuilder()
+                    .setKey(ByteString.copyFromUtf8("k" + i))
+                    .setIgnoreValue(true);
+        }
+        first.process().terminate();
+        first.process().awaitEnd();
+        first.launchWith("beforeCommit", "sleep(\"700ms\")");
+        first.awaitReady();
+
+        // The put is committed but not yet visible, so the transaction still passes the check before its proposal.
+        long index = first.status().getRaftIndex();
+        CompletableFuture<Long> growth = CompletableFuture.supplyAsync(() -> first.put("k0", "v".repeat(1_400_000)));
+        Await.until("the put is committed", () -> first.status().getRaftIndex() > index);
+        assertThatThrownBy(() -> first.connection().kv().txn(rewrite.build()))
+                .hasMessageContaining("request is too large");
+        first.process().kill9();
+        first.restart();
+        ClusterProcessMember added = cluster.join(first, etcd());
+
+        assertThat(added.everything().getHeader().getRevision()).isEqualTo(growth.get());
+        cluster.assertEqual();
     }
 }

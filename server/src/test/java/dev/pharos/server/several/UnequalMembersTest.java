@@ -13,7 +13,11 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,11 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 class UnequalMembersTest {
     private static final String FULL = "etcdserver: mvcc: database space exceeded";
 
-    /**
-     * About 30 MiB. The small member has room for 24 MiB, and the large one limits long keys from 61 MiB on.
-     */
-    private static final int TOO_MANY_KEYS = 40_000;
-
     @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
@@ -40,17 +39,24 @@ class UnequalMembersTest {
     }
 
     @Test
-    void the_member_with_the_smallest_heap_says_when_there_are_too_many_keys() {
-        try (ProcessCluster cluster = two(large -> large.withJvm("-Xmx512m"), small -> small.withJvm("-Xmx100m"))) {
+    void a_burst_of_keys_through_a_large_member_stops_at_the_limit_of_the_smallest() {
+        try (ProcessCluster cluster = two(large -> large.withJvm("-Xmx2g"), small -> small.withJvm("-Xmx100m"))) {
             ClusterProcessMember large = cluster.members().get(0);
             ClusterProcessMember small = cluster.members().get(1);
-            for (int first = 0; first < TOO_MANY_KEYS; first += 100) {
-                assertThat(putKeys(large, first)).isIn("", FULL);
-            }
-            small.process().awaitOutput("no memory for more keys");
-            // These keys exist, so only the alarm of the small member can cause the rejection.
-            Await.until("the large member rejects puts", () -> putKeys(large, 0).equals(FULL));
-            assertThat(large.says("no memory for more keys")).isFalse();
+            AtomicInteger next = new AtomicInteger();
+            Supplier<String> writer = () -> Stream.generate(() -> putKeys(large, next.getAndAdd(100)))
+                    .filter(error -> !error.isEmpty() && !error.endsWith("too many requests"))
+                    .findFirst()
+                    .orElseThrow();
+
+            List<CompletableFuture<String>> errors = Stream.generate(
+                            () -> CompletableFuture.supplyAsync(writer, task -> new Thread(task).start()))
+                    .limit(8)
+                    .toList();
+
+            assertThat(errors).extracting(CompletableFuture::join).containsOnly(FULL);
+            large.process().awaitOutput("increase PHAROS_HEAP on " + small.name());
+            assertThat(small.isRunning()).as(small.process()::describe).isTrue();
             cluster.assertEqual();
         }
     }
@@ -59,7 +65,8 @@ class UnequalMembersTest {
     private static String putKeys(ClusterProcessMember member, int first) {
         TxnRequest.Builder some = TxnRequest.newBuilder();
         for (int i = first; i < first + 100; i++) {
-            some.addSuccess(RequestOp.newBuilder().setRequestPut(ClusterProcessMember.pair(i + "-".repeat(700), "")));
+            some.addSuccess(
+                    RequestOp.newBuilder().setRequestPut(ClusterProcessMember.pair(i + "-".repeat(14_000), "")));
         }
         try {
             var unused = member.connection().kv().txn(some.build());

@@ -3,17 +3,23 @@ package dev.pharos.runtime.budget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.Tenant;
+import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
+import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +40,55 @@ class ChargedCallTest {
     @AfterEach
     void stop() {
         loop.shutdownNow();
+    }
+
+    /** Returns whether a call of a tenant is admitted. It stays open. */
+    private boolean admit(Rpc rpc, Object request) {
+        MethodDescriptor<?, ?> method = KVGrpc.getTxnMethod().toBuilder()
+                .setFullMethodName(rpc.fullName())
+                .build();
+        ChargedCall<?, ?> call =
+                new ChargedCall<>(callOf(method), Tenant.SERVER, budgets, new ChargedCall.Transport(this, loop, null));
+        return call.tryAdmit(new Metadata()) && call.tryHoldRequest(1000, () -> rpc.releases(request));
+    }
+
+    private static <Q, A> ServerCall<Q, A> callOf(MethodDescriptor<Q, A> method) {
+        return new ForwardingServerCall.SimpleForwardingServerCall<Q, A>(null) {
+            @Override
+            public MethodDescriptor<Q, A> getMethodDescriptor() {
+                return method;
+            }
+
+            @Override
+            public String getAuthority() {
+                return "";
+            }
+        };
+    }
+
+    private long fillWith(Rpc rpc) {
+        return IntStream.range(0, CAPACITY).takeWhile(i -> admit(rpc, "")).count();
+    }
+
+    @Test
+    void waiting_calls_leave_room_for_the_other_calls_of_their_connection() {
+        assertThat(fillWith(Rpc.AWAIT_TURN)).isGreaterThan(100);
+        assertThat(fillWith(Rpc.RANGE)).isGreaterThan(10);
+    }
+
+    @Test
+    void only_releases_use_the_reserve_when_the_share_is_full() {
+        budgets.calls().open(Tenant.SERVER).charge(CAPACITY);
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        txn.addSuccessBuilder().getRequestPutBuilder();
+        assertThat(admit(Rpc.PUT, "")).isFalse();
+        assertThat(admit(Rpc.TXN, txn.build())).isFalse();
+
+        txn.addSuccessBuilder().getRequestDeleteRangeBuilder();
+        assertThat(admit(Rpc.TXN, txn.build())).isTrue();
+        assertThat(List.of(Rpc.UNLOCK, Rpc.RESIGN, Rpc.DELETE_RANGE, Rpc.LEASE_REVOKE))
+                .allMatch(rpc -> admit(rpc, ""));
+        assertThat(fillWith(Rpc.RELEASE)).isBetween(100L, 200L);
     }
 
     /** A stream whose responses are their own sizes, and whose client reads when the test says so. */

@@ -445,8 +445,12 @@ export default {
   'Stop the client that creates them, delete unneeded keys and leases, and compact. Or increase PHAROS_HEAP.':
     '请停止创建它们的客户端，删除不需要的内容并压缩，或调大 PHAROS_HEAP。',
   'The store of {member} grew by {kilobytes} KiB in the last minute': '{member} 的存储在一分钟内增长了 {kilobytes} KiB',
-  'At this rate, the store will be full before its history can be compacted. Stop or limit the responsible client:':
-    '按此速度，存储会在历史可被压缩之前写满。请停止或限制大量写入的客户端：',
+  'At this rate, less than an hour of history fits into the store. Stop or limit the responsible client:':
+    '按此速度，存储只能容纳不到一小时的历史。请停止或限制大量写入的客户端：',
+  'The history reaches back only {seconds} seconds; the heaviest writer is {writer}':
+    '历史仅保留最近 {seconds} 秒；写入最多的是 {writer}',
+  'Writes continue, but older changes cannot be undone. To keep more history, limit that writer with a quota, or increase the setting that the members name in their logs.':
+    '写入不受影响，但更早的更改无法撤销。若要保留更多历史，请用配额限制该写入方，或调大成员日志中指出的设置。',
   'Member {member} rejected {calls} calls in the last minute because of a quota or lack of space':
     '成员 {member} 在一分钟内因配额或空间不足拒绝了 {calls} 次调用',
   'Stop or fix the client, or increase its quota. See the member’s log for the reason.':

@@ -13,6 +13,7 @@ const LINKS = {
   'alarm-nospace': keysLink,
   'quota-nearly-full': topLink('historyBytes'),
   'memory-nearly-full': topLink('keys'),
+  'history-shortened': topLink('writes'),
   'store-filling': topLink('bytesWritten'),
   'calls-rejected': topLink('rejected'),
   'leases-leak': topLink('unusedLeases'),
