@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,8 @@ public final class Session implements AutoCloseable {
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
     private final Client client;
+    private final AtomicReference<CompletableFuture<?>> lastScan =
+            new AtomicReference<>(CompletableFuture.completedFuture(null));
     private final Duration ttl;
     private final OnLoss onLoss;
     private final Executor callbacks;
@@ -208,6 +211,18 @@ public final class Session implements AutoCloseable {
     @Internal
     public WriteFence newFence(List<String> prefixes) {
         return new WriteFence(fences, prefixes);
+    }
+
+    /**
+     * Lets the waiters that a member has rejected scan their queues one at a time.
+     *
+     * @param ended the caller must complete this future after its scan
+     * @return completes when the previous scan has ended
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<?> enqueueScan(CompletableFuture<?> ended) {
+        return lastScan.getAndSet(ended).copy();
     }
 
     /** A write may learn of a loss seconds before the next renewal would. */

@@ -8,11 +8,13 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
 import java.util.Optional;
@@ -147,26 +149,27 @@ final class Contender {
 
     /** Usually the last older key is the predecessor. If it belongs to a nested queue, all older keys are read. */
     private void checkPosition() {
-        checkPosition(queue.getLast());
+        detach(checkPosition(queue.getLast()));
     }
 
     /**
      * A contender is first if it has no predecessor and its own key exists. The key is gone if the lease ended
-     * meanwhile (etcd#11456).
+     * meanwhile (etcd#11456). The future completes normally when the read has ended.
      */
-    private void checkPosition(Get olderKeys) {
+    private CompletableFuture<?> checkPosition(Get olderKeys) {
         if (result.isDone()) {
-            return;
+            return CompletableFuture.completedFuture(null);
         }
         boolean isLastCheck = limit.isReached();
         Txn request = Txn.of(Get.key(position.key()), olderKeys.createdBetween(0, position.revision() - 1));
-        then(position.commitWithRetries(request, this::mayRetry), response -> {
+        CompletableFuture<TxnResult> read = position.commitWithRetries(request, this::mayRetry);
+        then(read, response -> {
             Optional<KeyValue> predecessor = queue.lastContender(response.get(1));
             if (!isOwnKey(response.get(0))) {
                 fail(new SessionLostException("another client deleted the key " + position.key()
                         + " while this caller was waiting in the queue"));
             } else if (predecessor.isEmpty() && response.get(1).hasMore()) {
-                checkPosition(queue.getAllInReverse());
+                detach(checkPosition(queue.getAllInReverse()));
             } else if (predecessor.isEmpty() || (isLastCheck && queue.isAdvisory())) {
                 succeed();
             } else if (isLastCheck) {
@@ -175,6 +178,7 @@ final class Contender {
                 awaitPredecessor(predecessor.get(), response.revision());
             }
         });
+        return read.handle((response, failure) -> null);
     }
 
     private boolean isOwnKey(GetResult response) {
@@ -190,10 +194,24 @@ final class Contender {
         whenDone(handOver(turn), (response, failure) -> {
             if (failure == null) {
                 succeed();
+            } else if (CompletionCause.of(failure) instanceof CallFailedException call
+                    && call.is(EtcdError.TOO_MANY_REQUESTS)) {
+                checkPositionInTurn();
             } else {
                 checkPosition();
             }
         });
+    }
+
+    /** Each check scans the queue. Thousands of rejected waiters that check at once would all time out, repeatedly. */
+    private void checkPositionInTurn() {
+        CompletableFuture<Void> checked = new CompletableFuture<>();
+        CompletableFuture<?> turn = queue.session().enqueueScan(checked);
+        cancelAtTheEnd(turn);
+        whenDone(
+                position.client().dispatcher().dispatch(turn),
+                (ready, cancelled) ->
+                        whenDone(checkPosition(queue.getLast()), (response, failure) -> checked.complete(null)));
     }
 
     private void awaitPredecessor(KeyValue predecessor, long readRevision) {
