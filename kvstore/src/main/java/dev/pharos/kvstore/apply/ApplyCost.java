@@ -212,7 +212,7 @@ public final class ApplyCost {
         if (changedBytes > limits.getChangedBytes()) {
             throw tooLarge(
                     "the deleted keys and rewritten values of the request exceed",
-                    "Split the range or the transaction into several requests.");
+                    "Split the range or the transaction into several requests, as etcdctl del --split does.");
         }
     }
 

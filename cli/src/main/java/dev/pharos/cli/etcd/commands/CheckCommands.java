@@ -2,6 +2,7 @@ package dev.pharos.cli.etcd.commands;
 
 import dev.pharos.cli.etcd.commands.KeyRangeArguments.RawKeyRange;
 import dev.pharos.cli.etcd.commands.LoadGenerator.LoadStatistics;
+import dev.pharos.cli.frame.BatchedDeletion;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
@@ -17,6 +18,7 @@ import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.DefragmentRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.value.KeyRange;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -253,6 +255,7 @@ public final class CheckCommands {
     }
 
     private void deleteKeys() throws InterruptedException {
+        BatchedDeletion.trim(client.kv(), KeyRange.from(range.key(), range.rangeEnd()));
         DeleteRangeRequest request = DeleteRangeRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.rangeEnd())

@@ -1,5 +1,6 @@
 package dev.pharos.cli.etcd.commands;
 
+import dev.pharos.cli.frame.BatchedDeletion;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
@@ -7,9 +8,12 @@ import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
+import dev.pharos.wire.value.KeyRange;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** {@code del}: deletes a key or a range of keys. */
 public final class DeleteCommand implements Command {
@@ -19,23 +23,38 @@ public final class DeleteCommand implements Command {
             Flag.bool("prev-kv", "return deleted key-value pairs"),
             Flag.bool("range", "delete range of keys without delay"));
 
+    private static final Flag SPLIT =
+            Flag.bool("split", "delete a large range in several requests, which is not atomic (not in etcd)");
     private static final long DELAY_SECONDS = 2;
 
     @Override
     public CommandSyntax syntax() {
         return new CommandSyntax(
-                "del", "<key> [range_end]", "Removes the specified key or range of keys [key, range_end)", FLAGS);
+                "del",
+                "<key> [range_end]",
+                "Removes the specified key or range of keys [key, range_end)",
+                Stream.concat(FLAGS.stream(), Stream.of(SPLIT)).toList());
     }
 
     @Override
     public void run(RunningCommand command) throws InterruptedException {
         DeleteRangeRequest request = request(command.arguments());
+        boolean splits = command.arguments().isTrue("split");
+        if (splits && request.getPrevKv()) {
+            throw ExitException.badArguments("`--split` and `--prev-kv` cannot be set at the same time");
+        }
         command.client();
         List<String> positional = command.positional();
         if (positional.size() > 1 && !command.arguments().isTrue("range")) {
             warnAndWait(command, positional.get(0), positional.get(1));
         }
-        command.format().deleted(command.await(command.rpc().kv().delete(request, command.timeout())));
+        long earlier = splits
+                ? BatchedDeletion.trim(command.client().kv(), KeyRange.from(request.getKey(), request.getRangeEnd()))
+                : 0;
+        DeleteRangeResponse last = command.await(command.rpc().kv().delete(request, command.timeout()));
+        command.format()
+                .deleted(
+                        last.toBuilder().setDeleted(earlier + last.getDeleted()).build());
     }
 
     /** Gives a user who meant two keys, not a range, time to interrupt the command. */

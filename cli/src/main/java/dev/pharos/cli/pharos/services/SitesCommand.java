@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.pharos.cli.frame.BatchedDeletion;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
@@ -16,6 +17,7 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Kv;
 import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.catalog.ServiceCatalog;
@@ -27,6 +29,7 @@ import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.TerminalText;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Instant;
@@ -222,32 +225,68 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
         Operation link = prefix.isEmpty()
                 ? Delete.prefix(site.linkPrefix())
                 : Txn.of(Delete.key(site.reportKey(prefix)), Delete.key(site.checkpointPrefix() + prefix));
-        Operation[] deletions = deletions(site, prefix, links(context));
-        if (!kv.commit(Txn.when(hasNoAgent).then(deletions).then(link)).succeeded()) {
-            throw ExitException.error("an agent has just begun to write " + copy + "; nothing was deleted");
-        }
+        List<KeyRange> ranges = rangesToDelete(site, prefix, links(context));
+        deleteCopy(
+                kv,
+                hasNoAgent,
+                ranges,
+                link,
+                prefix.isEmpty()
+                        ? Delete.prefix(site.checkpointPrefix())
+                        : Delete.key(site.checkpointPrefix() + prefix));
         print(
                 context,
-                deletions.length == 0 ? "Removed only the link, because another link also copies" : "Removed",
+                ranges.isEmpty() ? "Removed only the link, because another link also copies" : "Removed",
                 List.of(copy));
     }
 
-    /** Deletes the copy of a prefix, except for the keys that links for a wider or narrower prefix copy. */
-    private static Operation[] deletions(SiteKeys site, String prefix, List<SiteLink> links) {
-        List<Operation> deletions = new ArrayList<>();
+    /** Deletes a copy and its link in one transaction, unless the copy is too large for that. */
+    private static void deleteCopy(
+            Kv kv, Compare hasNoAgent, List<KeyRange> ranges, Operation link, Delete checkpoint) {
+        Txn guard = Txn.when(hasNoAgent);
+        Txn removal = guard.then(ranges.stream().map(Delete::range).toArray(Operation[]::new))
+                .then(link);
+        try {
+            commitWithoutAgent(kv, removal);
+        } catch (CallFailedException failure) {
+            if (!failure.is(EtcdError.REQUEST_TOO_LARGE)) {
+                throw failure;
+            }
+            // Without its checkpoint, an agent that starts in between copies everything again.
+            ranges.forEach(range -> BatchedDeletion.trim(
+                    kv,
+                    range,
+                    batch -> commitWithoutAgent(kv, guard.then(batch, checkpoint))
+                            .delete(0)
+                            .deleted()));
+            commitWithoutAgent(kv, removal);
+        }
+    }
+
+    private static TxnResult commitWithoutAgent(Kv kv, Txn guarded) {
+        TxnResult result = kv.commit(guarded);
+        if (!result.succeeded()) {
+            throw ExitException.error("an agent has just begun to write the copy, so it was not removed");
+        }
+        return result;
+    }
+
+    /** Returns the copy of a prefix, except for the keys that links for a wider or narrower prefix copy. */
+    private static List<KeyRange> rangesToDelete(SiteKeys site, String prefix, List<SiteLink> links) {
+        List<KeyRange> deletions = new ArrayList<>();
         KeyRange rest = KeyRange.prefix(Bytes.fromUtf8(site.copyPrefix() + prefix));
         for (SiteLink link : links) {
             KeyRange kept = KeyRange.prefix(Bytes.fromUtf8(new SiteKeys(link.site()).copyPrefix() + link.prefix()));
             if (!prefix.isEmpty() && !link.prefix().equals(prefix) && kept.intersects(rest)) {
                 if (kept.covers(rest)) {
-                    return deletions.toArray(Operation[]::new);
+                    return deletions;
                 }
-                deletions.add(Delete.range(KeyRange.from(rest.key(), kept.key())));
+                deletions.add(KeyRange.from(rest.key(), kept.key()));
                 rest = KeyRange.from(kept.rangeEnd(), rest.rangeEnd());
             }
         }
-        deletions.add(Delete.range(rest));
-        return deletions.toArray(Operation[]::new);
+        deletions.add(rest);
+        return deletions;
     }
 
     private static SiteKeys importedSite(RunningCommand command, ServicesContext context) {
