@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -51,7 +52,7 @@ final class PassThroughCall extends LocalCall {
     private byte @Nullable [] onlyRequest;
     private @Nullable Account unread;
 
-    /** The outcome of a login: completes with its response, and is cancelled if it ends without one. */
+    /** The outcome of a login, for the login queue. */
     private final CompletableFuture<Void> succeeded = new CompletableFuture<>();
 
     private boolean mayHaveEffect;
@@ -198,7 +199,10 @@ final class PassThroughCall extends LocalCall {
     @Override
     protected void onEnded() {
         if (method.is(Rpc.AUTHENTICATE)) {
-            succeeded.cancel(false);
+
+            // The member may count a login that its client has abandoned.
+            succeeded.completeExceptionally(
+                    forwarded == null ? new CancellationException() : EtcdError.AUTH_FAILED.toException());
         }
         if (forwarded != null) {
             forwarded.cancel();
@@ -302,6 +306,11 @@ final class PassThroughCall extends LocalCall {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
+            if (method.is(Rpc.AUTHENTICATE)
+                    && (status.getCode() == Status.Code.UNAVAILABLE
+                            || status.getCode() == Status.Code.FAILED_PRECONDITION)) {
+                succeeded.cancel(false);
+            }
             end(status, trailers);
         }
     }

@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -40,7 +41,7 @@ public final class LoginQueue {
     /**
      * Starts a login when it is the client's turn. Fails with a {@link RejectedExecutionException} if that takes too long.
      *
-     * @param login must complete on the event loop
+     * @param login must complete on the event loop; cancel its future if no password was checked
      */
     public <T> CompletableFuture<T> submit(
             String name, String password, Object client, Supplier<CompletableFuture<T>> login) {
@@ -53,6 +54,8 @@ public final class LoginQueue {
                 .thenCompose(started -> login.get().whenComplete((result, failure) -> {
                     if (failure == null) {
                         loop.execute(() -> onSuccess(attempt));
+                    } else if (failure instanceof CancellationException) {
+                        loop.execute(() -> release(attempt));
                     } else {
                         detach(loop.schedule(() -> release(attempt), PAUSE_MILLIS, TimeUnit.MILLISECONDS));
                     }

@@ -6,6 +6,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -76,5 +77,15 @@ final class LoginQueueTest {
         pass(500);
 
         assertThat(logins).allMatch(login -> login.isDone() && !login.isCompletedExceptionally());
+    }
+
+    @Test
+    void a_login_whose_password_was_not_checked_causes_no_pause() {
+        List<CompletableFuture<Object>> logins = IntStream.range(0, 20)
+                .mapToObj(i -> queue.submit(
+                        "orders", "secret", i, () -> CompletableFuture.failedFuture(new CancellationException())))
+                .toList();
+        pass(500);
+        assertThat(logins).allMatch(CompletableFuture::isDone);
     }
 }
