@@ -112,10 +112,6 @@ final class Compactor implements AutoCloseable {
         return finishedRevision;
     }
 
-    boolean isRunning() {
-        return thread.isAlive();
-    }
-
     /** Completes if the compactor fails; the member must then stop. */
     CompletableFuture<Throwable> failure() {
         return failure;

@@ -54,6 +54,9 @@ public final class MvccStore implements AutoCloseable, EventHistory {
     private static final long INDEX_ENTRY_BYTES = 16;
     private static final long COMPACTOR_POLL_NANOS = 1_000_000;
 
+    /** Keeps the wait of one batch well below an election timeout. */
+    private static final int MAX_COMPACTOR_POLLS = 50;
+
     private final Backend backend;
     private final StoreSizeTracker sizeTracker;
     private final RecordLookup lookup;
@@ -333,14 +336,19 @@ public final class MvccStore implements AutoCloseable, EventHistory {
     }
 
     /**
-     * Waits for the compactor while compacted keys make the index exceed its memory. A member that catches up can apply
-     * entries faster than it removes their history. Apply thread only, after {@link #publish}.
+     * Waits briefly for the compactor if compacted keys make the index exceed its memory. A member that catches up can
+     * apply entries faster than it removes their history. Apply thread only, after {@link #publish}.
      */
     public void awaitIndexMemory() {
-        while (indexBytes > memory.indexBytes() && (isCompacting() || hasDeadKeys()) && compactor.isRunning()) {
+        for (int polls = 0; polls < MAX_COMPACTOR_POLLS && isIndexWaitingForCompaction(); polls++) {
             LockSupport.parkNanos(COMPACTOR_POLL_NANOS);
             publish();
         }
+    }
+
+    private boolean isIndexWaitingForCompaction() {
+        long excess = indexBytes - memory.indexBytes();
+        return excess > 0 && excess < deletedKeyBytes && (isCompacting() || hasDeadKeys());
     }
 
     /** Returns about how much of the index a key uses if it shares no prefix with its neighbours. */

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.primitives.Longs;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.apply.ApplyCost;
-import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.proto.etcdserverpb.ApplyLimits;
@@ -23,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -160,7 +160,12 @@ public final class ClusterLimits {
         MemberLimits before = agreement.smallest();
         agreement = agree();
         if (!agreement.smallest().equals(before)) {
-            LOG.log(Level.INFO, "the smallest limits of all members have changed: " + agreement.smallest());
+            MemberLimits now = agreement.smallest();
+            boolean isReduced = now.keyBytes() < own.keyBytes() || now.quotaBytes() < own.quotaBytes();
+            LOG.log(
+                    isReduced ? Level.WARNING : Level.INFO,
+                    "writes are now limited by the heap of " + membersWithLeast(MemberLimits::keyBytes)
+                            + ", and by the quota of " + membersWithLeast(MemberLimits::quotaBytes));
         }
         return agreement;
     }
@@ -181,13 +186,13 @@ public final class ClusterLimits {
         return new Agreement(state, smallest, perCommand, announced.keySet().containsAll(members));
     }
 
-    /** Returns the names of the members that have the least memory for keys. */
-    synchronized List<String> membersWithSmallestHeap() {
-        long least = smallest().keyBytes();
-        return cluster.get().sorted().stream()
-                .filter(member -> announced.getOrDefault(member.id(), own).keyBytes() == least)
-                .map(ClusterMember::name)
-                .toList();
+    /** Names the members that have the smallest value of a limit. */
+    synchronized String membersWithLeast(ToLongFunction<MemberLimits> limit) {
+        long least = limit.applyAsLong(agreement.smallest());
+        return agreement.cluster().sorted().stream()
+                .filter(member -> limit.applyAsLong(announced.getOrDefault(member.id(), own)) == least)
+                .map(member -> member.hasStarted() ? member.name() : member.hexId())
+                .collect(Collectors.joining(", "));
     }
 
     /** Writes the announcements to the file if they have changed. Blocks; call it periodically from one thread. */

@@ -252,7 +252,7 @@ public final class KvOperations {
     private static boolean isQuick(ApplyCost cost) {
         return !cost.readsHistory()
                 && cost.visitedKeys() <= MAX_KEYS_ON_EVENT_LOOP
-                && cost.readBytes() <= MAX_BYTES_ON_EVENT_LOOP;
+                && cost.readBytes() + cost.changedBytes() <= MAX_BYTES_ON_EVENT_LOOP;
     }
 
     private ReadView metered(ReadView view) {

@@ -316,7 +316,7 @@ public final class QuotaEnforcer {
                             + member.applied().leases().heapBytes() / MIB + " MiB of their shared limit of "
                             + ofMemory().limitBytes() / MIB
                             + " MiB; delete keys and compact the history, or increase PHAROS_HEAP on "
-                            + String.join(", ", member.limits().membersWithSmallestHeap()));
+                            + member.limits().membersWithLeast(ClusterLimits.MemberLimits::keyBytes));
         }
     }
 
