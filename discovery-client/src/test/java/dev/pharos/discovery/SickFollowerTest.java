@@ -1,6 +1,7 @@
 package dev.pharos.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
@@ -203,6 +204,9 @@ final class SickFollowerTest {
             } else if (fault != Fault.ONE_WAY_PARTITION) {
                 assertThat(watch).succeedsWithin(Await.TIMEOUT).isEqualTo(Status.Code.UNAVAILABLE);
                 assertThat(renewals).succeedsWithin(Await.TIMEOUT).isEqualTo(Status.Code.UNAVAILABLE);
+                assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel)
+                                .range(RangeRequest.newBuilder().setKey(name).build()))
+                        .hasMessageContaining("no leader");
             }
         }
 

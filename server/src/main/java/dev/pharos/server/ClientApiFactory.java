@@ -46,8 +46,10 @@ import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Assembles the APIs that a member offers to clients: gRPC, the v2 API and the console. */
 record ClientApiFactory(
@@ -97,8 +99,12 @@ record ClientApiFactory(
 
     /** Starts to send clients to other members whenever this member has no leader or is stalled. */
     AvailabilityInterceptor startAvailabilityChecks(WaitingCalls waiting, V2Api v2) {
+        // The clients of a sole voter have nowhere to go, and its renewals must continue while it cannot apply.
+        Supplier<CompletionStage<?>> read = () -> member.reads().isImmediate()
+                ? member.reads().confirm()
+                : member.node().readIndex();
         AvailabilityMonitor monitor =
-                new AvailabilityMonitor(() -> member.status().leader(), member.node()::readIndex);
+                new AvailabilityMonitor(() -> member.status().leader(), read);
         AvailabilityInterceptor calls =
                 new AvailabilityInterceptor(() -> member.status().leader() != 0, monitor::isStalled);
         monitor.start(context.pools().timer(), options().raft().election(), new AvailabilityMonitor.Listener() {
@@ -106,6 +112,10 @@ record ClientApiFactory(
             public void leaderLost() {
                 calls.leaderLost();
                 waiting.hub().leaderLost();
+            }
+
+            @Override
+            public void cutOff() {
                 waiting.turns().endAll(AvailabilityInterceptor.STALLED);
             }
 

@@ -1,9 +1,11 @@
 package dev.pharos.server.api.grpc;
 
+import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.Rpc;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -44,16 +46,14 @@ public final class AvailabilityInterceptor implements ServerInterceptor {
         if (wantsLeader && !hasLeader.getAsBoolean()) {
             return reject(call, EtcdError.NO_LEADER.toException());
         }
-        if (isStalled.getAsBoolean() && (wantsLeader || !mayBeLocal(rpc))) {
-            // Clients know from NO_LEADER that a write was not applied.
-            return reject(
-                    call,
-                    ErrorExplanation.attach(
-                            (isUnary ? EtcdError.NO_LEADER : STALLED).toStatus(),
-                            "the member cannot keep up with its leader; use another member"));
+        boolean needsCurrentState = wantsLeader || !(rpc == Rpc.MULTIPLEX || rpc.has(Rpc.Trait.LOCAL));
+        if (needsCurrentState && isStalled.getAsBoolean()) {
+            return isUnary && !wantsLeader
+                    ? admitIfLocal(new TerminableCall<>(call), headers, next)
+                    : reject(call, stalledError(isUnary ? EtcdError.NO_LEADER : STALLED));
         }
         boolean isLongLived = isUnary ? rpc.isWaitingRead() : rpc != Rpc.WATCH;
-        return isLongLived && (wantsLeader || !mayBeLocal(rpc))
+        return isLongLived && needsCurrentState
                 ? track(new TerminableCall<>(call), headers, next)
                 : next.startCall(call, headers);
     }
@@ -62,11 +62,34 @@ public final class AvailabilityInterceptor implements ServerInterceptor {
         return CallHeaders.isSet(headers, CallHeaders.HAS_LEADER);
     }
 
-    /** Returns whether some requests of a method, such as serializable reads, need no current state. */
-    private static boolean mayBeLocal(Rpc rpc) {
-        return switch (rpc) {
-            case RANGE, RANGE_STREAM, TXN, MEMBER_LIST, MULTIPLEX -> true;
-            default -> rpc.has(Rpc.Trait.LOCAL);
+    /** Unary calls get {@code NO_LEADER}, from which clients know that a write was not applied. */
+    private static StatusRuntimeException stalledError(EtcdError error) {
+        return ErrorExplanation.attach(
+                error.toStatus(), "the member cannot keep up with its leader; use another member");
+    }
+
+    /** Serves a unary call only if its request, such as a serializable read, needs no current state. */
+    private <Q, A> ServerCall.Listener<Q> admitIfLocal(
+            TerminableCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        return new TrackedListener<>(call, next.startCall(call, headers)) {
+            @Override
+            public void onMessage(Q request) {
+                if (request instanceof TxnRequest txn
+                        ? TxnValidator.isSerializable(txn)
+                        : Rpc.of(call.getMethodDescriptor()).isLocal(request)) {
+                    super.onMessage(request);
+                } else {
+                    StatusRuntimeException error = stalledError(EtcdError.NO_LEADER);
+                    call.end(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!call.isEnded()) {
+                    super.onHalfClose();
+                }
+            }
         };
     }
 
@@ -101,7 +124,7 @@ public final class AvailabilityInterceptor implements ServerInterceptor {
     }
 
     /** Removes a call from the tracked streams when it ends. If it was ended here, the service sees a cancellation. */
-    private final class TrackedListener<Q> extends SimpleForwardingServerCallListener<Q> {
+    private class TrackedListener<Q> extends SimpleForwardingServerCallListener<Q> {
         private final TerminableCall<Q, ?> call;
 
         TrackedListener(TerminableCall<Q, ?> call, ServerCall.Listener<Q> service) {

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
  */
 public final class AvailabilityMonitor {
     private static final int CHECKS_BEFORE_REPORT = 3;
+    private static final int CHECKS_BEFORE_CUT_OFF = 6;
     private static final System.Logger LOG = System.getLogger(AvailabilityMonitor.class.getName());
 
     private final LongSupplier leader;
@@ -36,6 +37,9 @@ public final class AvailabilityMonitor {
     /** Ends the calls that should continue on another member. */
     public interface Listener {
         void leaderLost();
+
+        /** There has been no leader for longer than repeated elections take, so the others may have one. */
+        void cutOff();
 
         void stalled();
     }
@@ -78,6 +82,9 @@ public final class AvailabilityMonitor {
             listener.stalled();
         } else if (checksWithoutLeader >= CHECKS_BEFORE_REPORT) {
             listener.leaderLost();
+        }
+        if (checksWithoutLeader >= CHECKS_BEFORE_CUT_OFF) {
+            listener.cutOff();
         }
     }
 

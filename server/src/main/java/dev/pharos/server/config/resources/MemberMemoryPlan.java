@@ -292,8 +292,7 @@ public final class MemberMemoryPlan {
     }
 
     // Direct memory, which is outside the heap and its budget. The launcher allows three times the heap. One half is
-    // for
-    // responses, and the other half for the buffers of the connections.
+    // for responses, and the other half for the buffers of the connections.
 
     /** The number of connections whose buffers always fit. Ordinary connections need far less, so more may be open. */
     long guaranteedConnections() {

@@ -30,6 +30,11 @@ class AvailabilityMonitorTest implements AvailabilityMonitor.Listener {
         reports.add("stalled");
     }
 
+    @Override
+    public void cutOff() {
+        reports.add("cut off");
+    }
+
     private void check(int times) {
         for (int i = 0; i < times; i++) {
             monitor.check(this);
@@ -41,12 +46,12 @@ class AvailabilityMonitorTest implements AvailabilityMonitor.Listener {
         leader.set(0);
         check(2);
         assertThat(reports).isEmpty();
-        check(3);
+        check(4);
         leader.set(1);
         check(1);
         leader.set(0);
         check(2);
-        assertThat(reports).containsExactly("lost", "lost", "lost");
+        assertThat(reports).containsExactly("lost", "lost", "lost", "lost", "cut off");
         assertThat(monitor.isStalled()).isFalse();
     }
 
