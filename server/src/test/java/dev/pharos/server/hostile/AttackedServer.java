@@ -40,7 +40,6 @@ final class AttackedServer implements AutoCloseable {
         ServerSettings setting = ServerSettings.in(folder)
                 .withJvm("-Xms384m", "-Xmx384m", "-XX:MaxDirectMemorySize=1152m")
                 .withJvm("-XX:-UseSerialGC", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50", "-XX:G1HeapRegionSize=4m")
-                .withJvm("-Dio.netty.allocator.cacheTrimIntervalMillis=500")
                 .withJvm("-XX:+ExitOnOutOfMemoryError", "-XX:NativeMemoryTracking=summary");
         return new AttackedServer(TestServerProcess.start(setting));
     }
