@@ -153,7 +153,8 @@ class TxnValidatorTest {
                 .isTrue();
         assertThat(!Rpc.TXN.writes(either(List.of(op(range("a"))), List.of(op(delete("b"))))))
                 .isFalse();
-        assertThat(!Rpc.TXN.writes(txn(op(txn(op(range("a"))))))).isFalse();
+        assertThat(Rpc.TXN.writes(txn(op(txn(op(range("a"))))))).isFalse();
+        assertThat(Rpc.TXN.writes(txn(op(txn(op(put("a", ""))))))).isTrue();
     }
 
     @Test

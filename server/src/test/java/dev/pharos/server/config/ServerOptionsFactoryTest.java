@@ -47,7 +47,7 @@ class ServerOptionsFactoryTest {
                 .isEqualTo(Integer.MAX_VALUE);
         assertThat(options.storage().compaction())
                 .isEqualTo(new CompactionOptions(
-                        new Retention.SpaceBased(Duration.ofHours(1)), true, 1000, Duration.ofMillis(10)));
+                        new Retention.SpaceBased(Duration.ofMinutes(1)), true, 1000, Duration.ofMillis(10)));
         assertThat(options.service().watchProgressInterval()).hasMinutes(10);
         assertThat(options.service().limits())
                 .isEqualTo(new ServiceOptions.RequestLimits(128, 1572864, 4294967295L, Integer.MAX_VALUE));

@@ -48,7 +48,8 @@ class PermissionMatrixTest {
             DeleteRange          | p        | key: 'app/k' prev_kv: true
             DeleteRange          |          | key: 'app/k' range_end: 'b'
             Txn                  | - n r w p|
-            Txn                  | n r w p  | success {request_txn {}}
+            Txn                  | - n r w p| success {request_txn {}}
+            Txn                  | r p      | success {request_txn {success {request_range {key: 'app/k'}}}}
             Txn                  | r p      | compare {key: 'app/k'}
             Txn                  | w p      | failure {request_put {key: 'app/k'}}
             Txn                  |          | success {request_range {key: 'secret'}}
