@@ -4,8 +4,11 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.kv.Kv;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /** Deletes ranges that have more keys than the members delete in one request. Such a deletion is not atomic. */
@@ -14,6 +17,19 @@ public final class BatchedDeletion {
     private static final int BATCH_KEYS = 1000;
 
     private BatchedDeletion() {}
+
+    /** Sends a deletion. If it is too large, trims its ranges and sends it again. */
+    public static <T> T retryAfter(Runnable trimming, Supplier<T> deletion) {
+        try {
+            return deletion.get();
+        } catch (CallFailedException failure) {
+            if (!failure.is(EtcdError.REQUEST_TOO_LARGE)) {
+                throw failure;
+            }
+            trimming.run();
+            return deletion.get();
+        }
+    }
 
     /** Deletes all keys of a range except for the last batch, and returns their number. */
     public static long trim(Kv kv, KeyRange range) {

@@ -9,6 +9,8 @@ import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.frame.output.OutputBuffer;
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Kv;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
@@ -16,7 +18,6 @@ import dev.pharos.runtime.text.GoStringLiterals;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.DefragmentRequest;
-import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.value.KeyRange;
 import java.io.BufferedReader;
@@ -255,14 +256,11 @@ public final class CheckCommands {
     }
 
     private void deleteKeys() throws InterruptedException {
-        BatchedDeletion.trim(client.kv(), KeyRange.from(range.key(), range.rangeEnd()));
-        DeleteRangeRequest request = DeleteRangeRequest.newBuilder()
-                .setKey(range.key())
-                .setRangeEnd(range.rangeEnd())
-                .build();
-        long revision = command.await(client.rpc().kv().delete(request, command.unlimited()))
-                .getHeader()
-                .getRevision();
+        KeyRange keys = KeyRange.from(range.key(), range.rangeEnd());
+        Kv kv = client.kv().withTimeout(command.unlimited());
+        long revision = BatchedDeletion.retryAfter(
+                        () -> BatchedDeletion.trim(kv, keys), () -> kv.delete(Delete.range(keys)))
+                .revision();
         if (command.arguments().isTrue("auto-compact")) {
             compact(revision);
         }

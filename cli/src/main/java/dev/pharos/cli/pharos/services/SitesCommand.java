@@ -29,7 +29,6 @@ import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.TerminalText;
-import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Instant;
@@ -42,6 +41,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** The commands of {@code pharos sites}. Each acts on the site whose cluster it is connected to. */
@@ -246,21 +246,12 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
         Txn guard = Txn.when(hasNoAgent);
         Txn removal = guard.then(ranges.stream().map(Delete::range).toArray(Operation[]::new))
                 .then(link);
-        try {
-            commitWithoutAgent(kv, removal);
-        } catch (CallFailedException failure) {
-            if (!failure.is(EtcdError.REQUEST_TOO_LARGE)) {
-                throw failure;
-            }
-            // Without its checkpoint, an agent that starts in between copies everything again.
-            ranges.forEach(range -> BatchedDeletion.trim(
-                    kv,
-                    range,
-                    batch -> commitWithoutAgent(kv, guard.then(batch, checkpoint))
-                            .delete(0)
-                            .deleted()));
-            commitWithoutAgent(kv, removal);
-        }
+        // Without its checkpoint, an agent that starts between two batches copies everything again.
+        ToLongFunction<Delete> deleter = batch ->
+                commitWithoutAgent(kv, guard.then(batch, checkpoint)).delete(0).deleted();
+        BatchedDeletion.retryAfter(
+                () -> ranges.forEach(range -> BatchedDeletion.trim(kv, range, deleter)),
+                () -> commitWithoutAgent(kv, removal));
     }
 
     private static TxnResult commitWithoutAgent(Kv kv, Txn guarded) {
