@@ -32,6 +32,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -441,6 +442,9 @@ public final class LockWaiters implements ChangeBatchListener {
             whenDone(kv.awaitFreshness(Freshness.LINEARIZABLE), (fresh, failure) -> {
                 if (failure == null) {
                     onWorker(step);
+                } else if (KvOperations.errorOf(failure).equals(Optional.of(EtcdError.TIMEOUT))) {
+                    // This wait is in no group, so endAll has missed it. It must continue on another member, too.
+                    fail(EtcdError.TIMEOUT_WAITING_FOR_APPLY);
                 } else {
                     fail(CompletionCause.of(failure));
                 }
