@@ -2,6 +2,7 @@ package dev.pharos.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.testkit.resource.ResourceStack;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,6 +45,35 @@ class IdleConnectionsTest {
                 PREFACE + NO_SETTINGS,
                 "GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n");
         assertThat(open).isGreaterThanOrEqualTo(CONNECTIONS);
+    }
+
+    /** Each connection ends a long read with an incomplete frame, which keeps the whole buffer of that read. */
+    @Test
+    void connections_are_closed_before_their_buffers_exhaust_direct_memory() throws Exception {
+        ServerSettings setting = ServerSettings.in(folder).withJvm("-Xmx100m", "-XX:MaxDirectMemorySize=300m");
+        WireBytes frames = new WireBytes().http2();
+        IntStream.range(0, 6).forEach(i -> frames.frame(0xfa, 0, 0, new byte[16_000]));
+        byte[] bytes = frames.bytes();
+        try (TestServerProcess server = TestServerProcess.start(setting);
+                ResourceStack sockets = new ResourceStack()) {
+            for (int i = 0; i < 4_500; i++) {
+                sockets.push(new Socket(
+                                InetAddress.getLoopbackAddress(),
+                                setting.ports().client()))
+                        .getOutputStream()
+                        .write(bytes, 0, bytes.length - 1);
+            }
+
+            server.awaitOutput("rejecting connections");
+            assertThat(new LargeValueLoad(setting.ports().client(), 100)
+                            .run(200, 4, 16)
+                            .answers())
+                    .as(server::describe)
+                    .containsOnlyKeys("OK");
+            assertThat(server.describe())
+                    .doesNotContainIgnoringCase("OutOfMemory")
+                    .doesNotContain("OutOfDirectMemory");
+        }
     }
 
     /** Returns the number of connections that the server keeps open. */

@@ -291,12 +291,12 @@ public final class MemberMemoryPlan {
         return budget.share(client + "-responses", Math.max(16 * MIB, heapBytes / 32));
     }
 
-    // Direct memory, which is outside the heap and its budget. The launcher allows three times the heap. One half is
-    // for responses, and the other half for the buffers of the connections.
+    // Direct memory, which is outside the heap and its budget. The launcher allows three times the heap. Responses may
+    // use almost three quarters, and the last quarter is for the buffers of the connections.
 
     /** The number of connections whose buffers always fit. Ordinary connections need far less, so more may be open. */
     long guaranteedConnections() {
-        return directBytes / 2 / MAX_CONNECTION_BUFFER_BYTES;
+        return directBytes / 4 / MAX_CONNECTION_BUFFER_BYTES;
     }
 
     /** Returns whether the connections beyond {@link #guaranteedConnections} must give way. */
@@ -321,7 +321,7 @@ public final class MemberMemoryPlan {
 
     /** Long responses, which are read from the store while they are sent. */
     public ResponseLimits responses(FairExecutor readers) {
-        return new ResponseLimits(readers, new FairBudget(directBytes / 4), rejectedCalls());
+        return new ResponseLimits(readers, new FairBudget(directBytes / 2), rejectedCalls());
     }
 
     /**
