@@ -84,7 +84,7 @@ public enum ProblemKind {
             "The history reaches back only {seconds} seconds; the heaviest writer is {writer}",
             "Writes continue, but older changes cannot be undone. To keep more history, limit that writer with a quota,"
                     + " or increase the setting that the members name in their logs.",
-            "pharos top --once --sort writes"),
+            "pharos top --once --sort bytesWritten"),
     STORE_FILLING(
             "The store of {member} grew by {kilobytes} KiB in the last minute",
             "At this rate, less than an hour of history fits into the store. Stop or limit the responsible"

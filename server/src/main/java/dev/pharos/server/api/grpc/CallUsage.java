@@ -5,6 +5,7 @@ import dev.pharos.server.observation.usage.Usage;
 import dev.pharos.server.observation.usage.UsageTable;
 import dev.pharos.server.observation.usage.UsageTable.Measure;
 import dev.pharos.wire.error.ErrorExplanation;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.Tenant;
@@ -69,7 +70,8 @@ final class CallUsage implements Rpc.Footprint {
     }
 
     synchronized void onClose(Status status) {
-        if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+        if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                || EtcdError.TOO_MANY_REQUESTS.message().equals(status.getDescription())) {
             sums.set(Measure.REJECTED, 1);
             isCounted = false;
         }

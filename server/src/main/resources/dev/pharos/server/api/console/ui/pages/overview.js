@@ -13,7 +13,7 @@ const LINKS = {
   'alarm-nospace': keysLink,
   'quota-nearly-full': topLink('historyBytes'),
   'memory-nearly-full': topLink('keys'),
-  'history-shortened': topLink('writes'),
+  'history-shortened': topLink('bytesWritten'),
   'store-filling': topLink('bytesWritten'),
   'calls-rejected': topLink('rejected'),
   'leases-leak': topLink('unusedLeases'),
