@@ -1,5 +1,6 @@
 package dev.pharos.server;
 
+import static dev.pharos.kvstore.validation.TestRequests.delete;
 import static dev.pharos.kvstore.validation.TestRequests.put;
 import static dev.pharos.server.LocalClusterClient.errorOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,6 +32,8 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.pharospb.BackupsGrpc;
+import dev.pharos.wire.proto.pharospb.ChangesRequest;
 import dev.pharos.wire.proto.pharospb.HistoryUse;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -95,13 +98,11 @@ final class AutoMaintenanceTest {
 
     private QuotaEnforcer enforcer(long quotaBytes, long keyBytes) {
         ClusterLimits limits = new ClusterLimits(
-                member.memberId(),
-                new MemberLimits(quotaBytes, keyBytes, 1, 1, 1, 1),
-                member::cluster,
-                home.resolve("limits"));
+                member.memberId(), new MemberLimits(keyBytes, 1, 1, 1, 1), member::cluster, home.resolve("limits"));
         return new QuotaEnforcer(
                 new MemberContext(
                         member.node(), member.proposer(), member.reads(), member.state(), member.listener(), limits),
+                quotaBytes,
                 true,
                 Optional.empty(),
                 null);
@@ -282,6 +283,38 @@ final class AutoMaintenanceTest {
     }
 
     @Test
+    @Tag("long")
+    void all_members_wait_for_a_backup_that_reads_from_one_of_them() throws InterruptedException {
+        start(3, "--quota-backend-bytes=" + QUOTA, "--auto-compaction-min-retention=1s", "--unsafe-no-fsync");
+        writeHistoryUpTo(3);
+        long position = BackupsGrpc.newBlockingStub(client.channel())
+                .readChanges(ChangesRequest.getDefaultInstance())
+                .getTo()
+                .getRevision();
+
+        writeHistoryUpTo(90);
+
+        Await.until(() -> store.compactRevision() >= position);
+        assertThat(store.compactRevision()).isEqualTo(position);
+    }
+
+    @Test
+    void a_deletion_whose_records_exceed_the_quota_does_not_stop_other_writers() throws InterruptedException {
+        start(1, "--quota-backend-bytes=" + (10 << 20), "--unsafe-no-fsync");
+        for (int i = 0; i < 80; i++) {
+            assertThat(write("long/" + i + "k".repeat(100_000), 0)).isEqualTo(FINE);
+        }
+        client.kv().deleteRange(delete("long/", "long0"));
+        assertThat(store.usedBytes()).isGreaterThan(15 << 20);
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(write("orders/" + i, 100)).isEqualTo(FINE);
+        }
+        assertThat(write("flood/", 500_000)).contains("too many requests");
+        assertThat(alarms()).isZero();
+    }
+
+    @Test
     void a_periodic_compaction_counts_the_time_before_a_restart() throws Exception {
         start(1);
         write("old", 1);
@@ -340,7 +373,7 @@ final class AutoMaintenanceTest {
     @Tag("long")
     void a_flood_of_leases_is_rejected_before_the_memory_is_full() throws InterruptedException {
         start(1, "--unsafe-no-fsync");
-        QuotaEnforcer quota = enforcer(Long.MAX_VALUE, 10 << 20);
+        QuotaEnforcer quota = enforcer(0, 10 << 20);
         TenantQuotas quotas = new TenantQuotas(member::applied, System::nanoTime);
         WriteGate gate = new WriteGate(member, quotas, quota, (principal, request) -> (response, failure) -> {}, null);
         LeaseOperations leases = new LeaseOperations(member, null, gate, null);

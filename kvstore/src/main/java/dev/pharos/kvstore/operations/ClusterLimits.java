@@ -22,13 +22,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The smallest limits of all members. Every member stores what any member accepts, so every member admits writes by
- * these limits instead of its own (ADR 47). Thread-safe.
+ * The smallest memory limits of all members. Every member stores what any member accepts, so every member admits
+ * writes by these limits instead of its own (ADR 47). Thread-safe.
  *
  * <p>Members announce their limits when they connect to each other. The announcements are kept in a file, so that the
  * limits of a member that is down still hold after a restart. They are not part of the replicated state, because etcd
@@ -53,27 +52,25 @@ public final class ClusterLimits {
     /**
      * The limits of one member, in bytes.
      *
-     * @param quotaBytes the size of the store; {@link Long#MAX_VALUE} for no limit
      * @param keyBytes the heap for the key index and the leases
      * @param userBytes the heap for users and roles
      * @param entryBytes the largest log entry that the member can receive
      * @param readBytes what one command may read; see {@link ApplyCost}
      * @param changedBytes what one command may change
      */
-    public record MemberLimits(
-            long quotaBytes, long keyBytes, long userBytes, long entryBytes, long readBytes, long changedBytes) {
+    public record MemberLimits(long keyBytes, long userBytes, long entryBytes, long readBytes, long changedBytes) {
         /** The version of the formulas in {@link ApplyCost}. */
         private static final String VERSION = "v1";
 
-        private static final int COUNT = 6;
+        private static final int COUNT = 5;
 
         private static MemberLimits of(IntToLongFunction limit) {
             long[] all = IntStream.range(0, COUNT).mapToLong(limit).toArray();
-            return new MemberLimits(all[0], all[1], all[2], all[3], all[4], all[5]);
+            return new MemberLimits(all[0], all[1], all[2], all[3], all[4]);
         }
 
         private long[] toArray() {
-            return new long[] {quotaBytes, keyBytes, userBytes, entryBytes, readBytes, changedBytes};
+            return new long[] {keyBytes, userBytes, entryBytes, readBytes, changedBytes};
         }
 
         private MemberLimits min(MemberLimits other) {
@@ -160,12 +157,9 @@ public final class ClusterLimits {
         MemberLimits before = agreement.smallest();
         agreement = agree();
         if (!agreement.smallest().equals(before)) {
-            MemberLimits now = agreement.smallest();
-            boolean isReduced = now.keyBytes() < own.keyBytes() || now.quotaBytes() < own.quotaBytes();
             LOG.log(
-                    isReduced ? Level.WARNING : Level.INFO,
-                    "writes are now limited by the heap of " + membersWithLeast(MemberLimits::keyBytes)
-                            + ", and by the quota of " + membersWithLeast(MemberLimits::quotaBytes));
+                    agreement.smallest().keyBytes() < own.keyBytes() ? Level.WARNING : Level.INFO,
+                    "writes are limited by the smallest heap, which is that of " + membersWithSmallestHeap());
         }
         return agreement;
     }
@@ -186,11 +180,11 @@ public final class ClusterLimits {
         return new Agreement(state, smallest, perCommand, announced.keySet().containsAll(members));
     }
 
-    /** Names the members that have the smallest value of a limit. */
-    synchronized String membersWithLeast(ToLongFunction<MemberLimits> limit) {
-        long least = limit.applyAsLong(agreement.smallest());
+    /** Names the members that have the least memory for keys. */
+    synchronized String membersWithSmallestHeap() {
+        long least = agreement.smallest().keyBytes();
         return agreement.cluster().sorted().stream()
-                .filter(member -> limit.applyAsLong(announced.getOrDefault(member.id(), own)) == least)
+                .filter(member -> announced.getOrDefault(member.id(), own).keyBytes() == least)
                 .map(member -> member.hasStarted() ? member.name() : member.hexId())
                 .collect(Collectors.joining(", "));
     }

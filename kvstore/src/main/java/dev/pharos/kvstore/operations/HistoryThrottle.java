@@ -23,7 +23,7 @@ final class HistoryThrottle {
     private static final long BURST_NANOS = Duration.ofSeconds(5).toNanos();
 
     /** Light writers continue in a full space, as if this fraction of it were free. */
-    private static final double MIN_FREE = 0.002;
+    private static final double MIN_FREE = 0.02;
 
     /** A tenant that spreads its writes over many prefixes gets the rate of this many writers. */
     private static final int WRITERS_PER_TENANT = 2;
@@ -97,7 +97,7 @@ final class HistoryThrottle {
         return Math.max(0, delay);
     }
 
-    static RequestRejectedException rejection(WriterId writer, SpaceUsage usage) {
+    private static RequestRejectedException rejection(WriterId writer, SpaceUsage usage) {
         return new RequestRejectedException(
                 EtcdError.TOO_MANY_REQUESTS,
                 usage + ", and " + writer

@@ -54,13 +54,11 @@ public final class QuotaEnforcer {
     /** Live data above this fraction of a space leaves no room for a useful history. */
     private static final double FULL_OF_LIVE_DATA = 0.97;
 
-    /** How far light writers may exceed a space while a compaction is due. */
-    private static final double MAX_OVERDRAFT = 1.05;
-
     private static final CompletionStage<Void> ENOUGH = CompletableFuture.completedFuture(null);
     private static final System.Logger LOG = System.getLogger(QuotaEnforcer.class.getName());
 
     private final MemberContext member;
+    private final long quotaBytes;
     private final boolean hasReserve;
     private final boolean hasThrottle;
     private final ScheduledExecutorService timer;
@@ -80,12 +78,18 @@ public final class QuotaEnforcer {
     /**
      * Creates the enforcer of one member.
      *
+     * @param quotaBytes the quota; 0 or less for none
      * @param hasReserve whether heavy writers are rejected before the store is full
      * @param minRetention the history that remains when the member compacts to free space; empty if it never does
      */
     public QuotaEnforcer(
-            MemberContext member, boolean hasReserve, Optional<Duration> minRetention, ScheduledExecutorService timer) {
+            MemberContext member,
+            long quotaBytes,
+            boolean hasReserve,
+            Optional<Duration> minRetention,
+            ScheduledExecutorService timer) {
         this.member = member;
+        this.quotaBytes = quotaBytes;
         this.hasReserve = hasReserve;
         this.hasThrottle = minRetention
                 .filter(time -> time.compareTo(MAX_THROTTLED_RETENTION) <= 0)
@@ -100,14 +104,13 @@ public final class QuotaEnforcer {
 
     /** Returns the quota of this member; 0 if it has none. */
     public long quotaBytes() {
-        long quota = member.limits().own().quotaBytes();
-        return quota == Long.MAX_VALUE ? 0 : quota;
+        return quotaBytes;
     }
 
     private SpaceUsage ofStore() {
         MvccStore data = member.store();
         return new SpaceUsage(
-                Space.STORE, member.limits().smallest().quotaBytes(), data.usedBytes(), data.historyBytes());
+                Space.STORE, quotaBytes > 0 ? quotaBytes : Long.MAX_VALUE, data.usedBytes(), data.historyBytes());
     }
 
     private SpaceUsage ofMemory() {
@@ -176,8 +179,8 @@ public final class QuotaEnforcer {
             space.throttle().count(writer.get(), bytes, System.nanoTime());
             return 0;
         }
-        if (usage.fraction() > MAX_OVERDRAFT) {
-            throw HistoryThrottle.rejection(writer.get(), usage);
+        if (usage.fraction() > usage.space().maxOverdraft) {
+            throw new RequestRejectedException(EtcdError.NO_SPACE, usage + "; compact the history, or retry later");
         }
         return space.throttle().delayNanos(writer.get(), bytes, usage, System.nanoTime());
     }
@@ -316,7 +319,7 @@ public final class QuotaEnforcer {
                             + member.applied().leases().heapBytes() / MIB + " MiB of their shared limit of "
                             + ofMemory().limitBytes() / MIB
                             + " MiB; delete keys and compact the history, or increase PHAROS_HEAP on "
-                            + member.limits().membersWithLeast(ClusterLimits.MemberLimits::keyBytes));
+                            + member.limits().membersWithSmallestHeap());
         }
     }
 

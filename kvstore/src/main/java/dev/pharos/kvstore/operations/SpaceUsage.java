@@ -11,13 +11,18 @@ record SpaceUsage(Space space, long limitBytes, long usedBytes, long historyByte
 
     /** The limited resource, and the setting that increases it. */
     enum Space {
-        STORE("the store", "--quota-backend-bytes"),
-        MEMORY("the memory for keys and leases", "PHAROS_HEAP");
+        /** Deletions are never delayed, and their records can double the size of a store that has long keys. */
+        STORE("the store", "--quota-backend-bytes", 2.5),
+        MEMORY("the memory for keys and leases", "PHAROS_HEAP", 1.2);
 
         final String text;
         final String setting;
 
-        Space(String text, String setting) {
+        /** Up to this multiple of the limit, light writers continue while a compaction is due. */
+        final double maxOverdraft;
+
+        Space(String text, String setting, double maxOverdraft) {
+            this.maxOverdraft = maxOverdraft;
             this.text = text;
             this.setting = setting;
         }

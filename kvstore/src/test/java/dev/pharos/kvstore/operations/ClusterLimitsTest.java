@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ClusterLimitsTest {
-    private static final MemberLimits OWN = new MemberLimits(5, 9, 9, 9, 9, 9);
-    private static final MemberLimits OTHER = new MemberLimits(Long.MAX_VALUE, 1, 2, 3, 4, 6);
-    private static final MemberLimits SMALLEST = new MemberLimits(5, 1, 2, 3, 4, 6);
+    private static final MemberLimits OWN = new MemberLimits(9, 9, 9, 9, 5);
+    private static final MemberLimits OTHER = new MemberLimits(1, 2, 3, 4, 6);
+    private static final MemberLimits SMALLEST = new MemberLimits(1, 2, 3, 4, 5);
 
     @TempDir
     private Path directory;

@@ -174,7 +174,12 @@ public final class GrpcServiceSet implements AutoCloseable {
 
     private static QuotaEnforcer createQuotaEnforcer(MemberContext member, ServerOptions options, WorkerPools pools) {
         CompactionOptions compaction = options.storage().compaction();
-        return new QuotaEnforcer(member, compaction.autoMaintenance(), compaction.minRetention(), pools.timer());
+        return new QuotaEnforcer(
+                member,
+                options.storage().quotaBytes().orElse(0),
+                compaction.autoMaintenance(),
+                compaction.minRetention(),
+                pools.timer());
     }
 
     private PeerApiRouter createPeerApi(

@@ -56,7 +56,6 @@ public record ComponentOptions(ServerOptions options, MemberMemoryPlan memory, F
     /** The limits that this member announces to the other members. */
     public ClusterLimits.MemberLimits limits() {
         return new ClusterLimits.MemberLimits(
-                options.storage().quotaBytes().orElse(Long.MAX_VALUE),
                 memory.keyBytes(),
                 memory.userBytes(),
                 memory.maxPeerMessageBytes() - MESSAGE_OVERHEAD_BYTES / 2,
