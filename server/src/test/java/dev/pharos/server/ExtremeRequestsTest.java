@@ -121,7 +121,7 @@ class ExtremeRequestsTest {
                 .setKey(ByteString.copyFromUtf8("data/"))
                 .setRangeEnd(ByteString.copyFromUtf8("data0"))
                 .setTarget(Compare.CompareTarget.VALUE)
-                .setValue(ByteString.copyFromUtf8("v"))
+                .setResult(Compare.CompareResult.NOT_EQUAL)
                 .build();
         IntFunction<TxnResponse> compare = times -> client.kv()
                 .txn(txn(op(TxnRequest.newBuilder()

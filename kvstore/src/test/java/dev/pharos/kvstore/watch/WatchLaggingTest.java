@@ -41,9 +41,12 @@ class WatchLaggingTest {
         }
         assertThat(client.sink.take()).hasSize(1);
         assertThat(bench.gauges.slowWatchers()).isEqualTo(1);
+        assertThat(bench.engine.oldestNeededRevision(1)).isOne();
+        assertThat(bench.engine.oldestNeededRevision(3)).isZero();
 
         client.makeRoom(1000);
         assertThat(revisions(client.sink.take())).isEqualTo(range(2, 501));
+        assertThat(bench.engine.oldestNeededRevision(1)).isZero();
         assertThat(client.sink.overruns()).isZero();
         assertThat(bench.gauges.slowWatchers()).isZero();
         assertThat(bench.history.reads()).as("recent events need no history").isZero();

@@ -127,6 +127,24 @@ class SnapshotTest {
     }
 
     @Test
+    void member_with_an_empty_log_gets_no_entries_if_the_state_machine_requires_a_snapshot() {
+        CoreTestDriver driver = EMPTY.follower();
+        driver.core().campaign();
+        driver.drain();
+        driver.core().step(IncomingMessages.vote(2, 1));
+        driver.drain();
+        driver.core().step(IncomingMessages.accepted(2, 1, 1));
+        driver.drain();
+        driver.core().snapshotTaken(snapshot(1, 1), 100, 1000);
+        assertThat(driver.core().log().base()).isEqualTo(EntryId.ZERO);
+
+        driver.core().requireSnapshotForNewMembers();
+        driver.core().step(IncomingMessages.heartbeatAnswer(3, 1, 0));
+
+        assertThat(driver.ready().sendNow()).singleElement().isInstanceOf(RaftMessage.InstallSnapshot.class);
+    }
+
+    @Test
     void delivered_snapshot_is_followed_by_entries_once_the_member_responds() {
         CoreTestDriver driver = compactedLeader();
         driver.core().step(IncomingMessages.heartbeatAnswer(3, 1, 0));

@@ -124,4 +124,12 @@ public final class WatchRecorder implements ClientResponseObserver<WatchRequest,
     public void close() {
         requests.cancel("the test is over", null);
     }
+
+    /** Waits for a response or for the end of the stream, and returns whether there is a response. */
+    public synchronized boolean hasNext() throws InterruptedException {
+        while (isQuiet()) {
+            wait();
+        }
+        return !waiting.isEmpty();
+    }
 }

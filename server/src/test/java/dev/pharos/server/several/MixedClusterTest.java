@@ -229,7 +229,7 @@ class MixedClusterTest {
     }
 
     @Test
-    void a_new_etcd_member_does_not_apply_an_entry_that_pharos_rejected_for_its_cost() throws Exception {
+    void a_new_member_does_not_apply_an_entry_that_pharos_rejected_for_its_cost() throws Exception {
         ClusterProcessMember first =
                 cluster.make(Program.PHAROS, plain -> plain.withFlags(UNCHECKED).withJvm("-Xmx100m"));
         cluster.found(List.of(first));
@@ -254,7 +254,8 @@ class MixedClusterTest {
                 .hasMessageContaining("request is too large");
         first.process().kill9();
         first.restart();
-        ClusterProcessMember added = cluster.join(first, etcd());
+        // Older versions of etcd cannot join a cluster that has had only Pharos members.
+        ClusterProcessMember added = cluster.join(first, EtcdProcess.isAtLeast36() ? etcd() : ours());
 
         assertThat(added.everything().getHeader().getRevision()).isEqualTo(growth.get());
         cluster.assertEqual();
