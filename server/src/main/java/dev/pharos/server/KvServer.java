@@ -190,8 +190,7 @@ public final class KvServer implements AutoCloseable {
         this.peerLimits = componentOptions.memory().peerMessages(OverloadLog.rejectedConnections(log, "members"));
         this.connectionLimits = new ConnectionLimits(componentOptions, metrics.connections(), log);
 
-        DataDir dataDir =
-                DataDir.at(options.member().dataDir(), options.member().walDir());
+        DataDir dataDir = dataDirOf(options);
         this.tls = resources.register(new MemberTls(options, metrics.security(), log));
         PeerClient peerClient = resources.register(new PeerClient(componentOptions.peerTimeout(), tls.peers()));
         LeaseWait leaseWait = new LeaseWait(dataDir);
@@ -244,6 +243,10 @@ public final class KvServer implements AutoCloseable {
 
     private PeerHashCollector createHashCollector(PeerClient peerClient) {
         return new PeerHashCollector(store::replicatedState, peerClient, componentOptions.requestTimeout(), log);
+    }
+
+    private static DataDir dataDirOf(ServerOptions options) {
+        return DataDir.at(options.member().dataDir(), options.member().walDir());
     }
 
     private ClusterLimits loadLimits(DataDir dataDir, LogIdentity identity) {

@@ -22,8 +22,13 @@ public final class UserPermissions {
     private final boolean isRoot;
     private final KeyRangeSet readable;
     private final KeyRangeSet writable;
-    private final Predicate<Bytes> readableKeys = key -> allows(Access.READ, KeyRange.single(key));
-    private final Predicate<Bytes> writableKeys = key -> allows(Access.WRITE, KeyRange.single(key));
+
+    private record KeyTest(UserPermissions permissions, Access access) implements Predicate<Bytes> {
+        @Override
+        public boolean test(Bytes key) {
+            return permissions.allows(access, KeyRange.single(key));
+        }
+    }
 
     public UserPermissions(String user, List<Role> roles) {
         this.user = user;
@@ -58,9 +63,9 @@ public final class UserPermissions {
         return isRoot || (access == Access.READ ? readable : writable).covers(range);
     }
 
-    /** Returns the test for single keys. It is always the same object, so that its results can be cached. */
+    /** Returns the test for single keys. The tests of one object are equal, so that their results can be cached. */
     Predicate<Bytes> keysFor(Access access) {
-        return access == Access.READ ? readableKeys : writableKeys;
+        return new KeyTest(this, access);
     }
 
     /** Returns the parts of a range that this user may read, in order. */

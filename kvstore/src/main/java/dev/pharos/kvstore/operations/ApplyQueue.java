@@ -21,7 +21,9 @@ import java.util.function.Supplier;
  * commands have to wait take turns. The waiting commands are charged to their calls. Thread-safe.
  */
 final class ApplyQueue {
-    /** The cost that may be in progress, as a fraction of the limits for one command. One more command may exceed it. */
+    /**
+     * The cost that may be in progress, as a fraction of the limits for one command. One more command may exceed it.
+     */
     static final double WINDOW = 1.0 / 16;
 
     private final ScheduledExecutorService timer;
@@ -86,9 +88,9 @@ final class ApplyQueue {
             }
         }
         turn.start()
-                .completeExceptionally(
-                        new RequestRejectedException(
-                                EtcdError.TOO_MANY_REQUESTS,
-                                "too many writes that read or change many keys are waiting to be applied; retry later, with fewer concurrent requests"));
+                .completeExceptionally(new RequestRejectedException(
+                        EtcdError.TOO_MANY_REQUESTS,
+                        "too many writes that read or change many keys are waiting to be applied;"
+                                + " retry later, with fewer concurrent requests"));
     }
 }

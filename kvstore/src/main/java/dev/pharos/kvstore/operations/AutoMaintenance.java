@@ -165,7 +165,9 @@ public final class AutoMaintenance {
         }));
     }
 
-    /** Returns the oldest revision that is kept for a reader. A reader before {@code from} has lost its place already. */
+    /**
+     * Returns the oldest revision that is kept for a reader. A reader before {@code from} has lost its place already.
+     */
     private static long oldestNeeded(List<HistoryUse> uses, SpaceUsage usage, long from) {
         double filled = usage.historyFraction();
         return uses.stream()

@@ -37,7 +37,9 @@ public final class ServerProcesses implements AutoCloseable {
         this(folder, members, Optional.empty());
     }
 
-    /** Starts members that have failpoints, and that reach each other as {@code m0}, {@code m1} and so on in a network. */
+    /**
+     * Starts members that have failpoints, and that reach each other as {@code m0}, {@code m1} and so on in a network.
+     */
     public static ServerProcesses withFaults(Path folder, int members, ProxyNetwork network) {
         return new ServerProcesses(folder, members, Optional.of(network));
     }

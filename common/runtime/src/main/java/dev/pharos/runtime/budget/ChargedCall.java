@@ -74,8 +74,8 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             @Nullable Runnable reset) {}
 
     /**
-     * Streams, waiting calls and other calls count as three connections. The calls that end a wait can thus continue when
-     * the waits, or the streams of a proxy, have filled their share.
+     * Streams, waiting calls and other calls count as three connections. The calls that end a wait can thus continue
+     * when the waits, or the streams of a proxy, have filled their share.
      */
     private record UnaryCalls(Object connection, boolean mayWait) {}
 

@@ -39,7 +39,8 @@ public final class LoginQueue {
     }
 
     /**
-     * Starts a login when it is the client's turn. Fails with a {@link RejectedExecutionException} if that takes too long.
+     * Starts a login when it is the client's turn. Fails with a {@link RejectedExecutionException} if that takes too
+     * long.
      *
      * @param login must complete on the event loop; cancel its future if no password was checked
      */

@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
  * Tenants still get their minimum share during that time, or anyone could have all calls rejected by sending incomplete
  * requests. Together, they can add at most 1/32 of the capacity in this way.
  *
- * <p><b>State.</b> The shares form a tree of atomic counters: the budget, its tenants, their connections. A share exists
- * only while it holds something, so idle tenants cost nothing. A small charge takes no lock except that of its own
- * account. Threads that make such charges at the same moment can therefore exceed a limit by one charge each. Eviction
- * actions and rejection callbacks run without a lock.
+ * <p><b>State.</b> The shares form a tree of atomic counters: the budget, its tenants, their connections. A share
+ * exists only while it holds something, so idle tenants cost nothing. A small charge takes no lock except that of its
+ * own account. Threads that make such charges at the same moment can therefore exceed a limit by one charge each.
+ * Eviction actions and rejection callbacks run without a lock.
  */
 public final class FairBudget {
     private static final int RESERVE_DIVISOR = 8;

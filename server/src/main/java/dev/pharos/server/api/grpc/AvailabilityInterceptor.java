@@ -23,7 +23,9 @@ import java.util.function.BooleanSupplier;
  * the watch hub ends them itself, and they send too many messages for one more wrapper.
  */
 public final class AvailabilityInterceptor implements ServerInterceptor {
-    /** Clients retry after this error. After {@code NO_LEADER}, etcd's Go client would give up its watches and leases. */
+    /**
+     * Clients retry after this error. After {@code NO_LEADER}, etcd's Go client would give up its watches and leases.
+     */
     public static final EtcdError STALLED = EtcdError.TIMEOUT_WAITING_FOR_APPLY;
 
     private final BooleanSupplier hasLeader;

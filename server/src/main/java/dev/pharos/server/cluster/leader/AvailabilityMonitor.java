@@ -12,12 +12,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Detects that this member cannot serve its clients (ADR 48). It checks once per election timeout, and reports a problem
- * at each check from the third one in a row on. An ordinary election therefore causes no report.
+ * Detects that this member cannot serve its clients (ADR 48). It checks once per election timeout, and reports a
+ * problem at each check from the third one in a row on. An ordinary election therefore causes no report.
  *
- * <p>A member that has a leader may still fall behind, because its disk hangs or its messages are lost. It cannot always
- * tell from its own log, because it may not learn of new entries. Each check therefore starts a linearizable read, and
- * the member counts as stalled while none of these reads completes. Owned by the timer thread.
+ * <p>A member that has a leader may still fall behind, because its disk hangs or its messages are lost. It cannot
+ * always tell from its own log, because it may not learn of new entries. Each check therefore starts a linearizable
+ * read, and the member counts as stalled while none of these reads completes. Owned by the timer thread.
  */
 public final class AvailabilityMonitor {
     private static final int CHECKS_BEFORE_REPORT = 3;
@@ -92,7 +92,8 @@ public final class AvailabilityMonitor {
         if (isStalled && !wasStalled) {
             LOG.log(
                     Level.WARNING,
-                    "this member cannot keep up with the leader, and is sending its clients to other members; check its disk and its network");
+                    "this member cannot keep up with the leader,"
+                            + " and is sending its clients to other members; check its disk and its network");
         } else if (wasStalled && !isStalled) {
             LOG.log(Level.INFO, "this member accepts calls again");
         }

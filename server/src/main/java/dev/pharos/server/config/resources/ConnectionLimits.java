@@ -61,7 +61,10 @@ public final class ConnectionLimits {
         return limit;
     }
 
-    /** While direct memory is short, closes the newest connections of the tenants that have the most. Call it periodically. */
+    /**
+     * While direct memory is short, closes the newest connections of the tenants that have the most. Call it
+     * periodically.
+     */
     public void protectDirectMemory() {
         long guaranteedBytes = options.memory().guaranteedConnections() * options.bytesPerConnection();
         long usedBytes = clientMemory.usedBytes();
