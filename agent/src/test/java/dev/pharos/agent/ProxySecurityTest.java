@@ -4,6 +4,7 @@ import static dev.pharos.agent.RawClient.bytes;
 import static dev.pharos.agent.RawClient.prefix;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pharos.agent.RawClient.WatchStream;
 import dev.pharos.client.Client;
@@ -414,6 +415,20 @@ final class ProxySecurityTest {
 
             assertThat(honest.as("alice").get("app/secret")).isEqualTo("1");
             assertThat(honest.as("bob").get("app/bob/a")).isEqualTo("2");
+            Await.until(() -> guesses.stream().allMatch(guess -> guess.isDone()));
+            // A member throttles an address after a hundred failures.
+            assertThat(guesses)
+                    .filteredOn(guess -> catchThrowable(guess::get).getMessage().contains("authentication failed"))
+                    .hasSizeBetween(1, 99);
+        }
+    }
+
+    @Test
+    void a_login_learns_that_authentication_is_not_enabled() throws Exception {
+        try (LocalCluster cluster = startCluster();
+                TestProxy proxy = TestProxy.start(cluster.endpoint());
+                RawClient client = RawClient.connect(proxy.endpoint())) {
+            assertThatThrownBy(() -> client.as("alice")).hasMessageContaining("authentication is not enabled");
         }
     }
 }

@@ -8,6 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.pharos.client.internal.channel.ForwardedCall;
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.RetryPolicy;
 import dev.pharos.wire.internal.Rpc;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -132,7 +134,7 @@ final class PassThroughCall extends LocalCall {
     /** Members count failed logins by address, so those of one local client would lock out all the others. */
     private void logIn(AuthenticateRequest login) {
         Consumer<@Nullable Throwable> onDone = retaining(failure -> {
-            if (failure != null) {
+            if (failure != null && CompletionCause.of(failure) instanceof RejectedExecutionException) {
                 end(EtcdError.TOO_MANY_REQUESTS.toStatus());
             }
         });
