@@ -49,7 +49,9 @@ public final class DeleteCommand implements Command {
             warnAndWait(command, positional.get(0), positional.get(1));
         }
         long earlier = splits
-                ? BatchedDeletion.trim(command.client().kv(), KeyRange.from(request.getKey(), request.getRangeEnd()))
+                ? BatchedDeletion.trim(
+                        command.client().kv().withTimeout(command.timeout()),
+                        KeyRange.from(request.getKey(), request.getRangeEnd()))
                 : 0;
         DeleteRangeResponse last = command.await(command.rpc().kv().delete(request, command.timeout()));
         command.format()

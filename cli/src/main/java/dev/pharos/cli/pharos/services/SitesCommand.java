@@ -257,7 +257,7 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
     private static TxnResult commitWithoutAgent(Kv kv, Txn guarded) {
         TxnResult result = kv.commit(guarded);
         if (!result.succeeded()) {
-            throw ExitException.error("an agent has just begun to write the copy, so it was not removed");
+            throw ExitException.error("an agent has just begun to write the copy, so it was not removed completely");
         }
         return result;
     }
