@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * Slows heavy writers down while history that is too recent to be compacted fills a space (ADR 34). A writer may then
  * write at the rate at which the free space would last for the minimum retention. The writers that want more share
- * that rate. The rate falls with the free space, so some space remains even if they write through several members.
+ * that rate. The rate falls with the free space, so this also works if they write through several members.
  * Thread-safe.
  */
 final class HistoryThrottle {
@@ -90,7 +90,14 @@ final class HistoryThrottle {
         Pace tenant = paceOf(writer.wholeTenant(), nowNanos);
         long delay = Math.max(own.debtNanos(nowNanos) + ownNanos, tenant.debtNanos(nowNanos) + tenantNanos);
         if (delay > WriteGate.MAX_WAIT.toNanos()) {
-            throw rejection(writer, usage);
+            if (own.debtNanos(nowNanos) > -BURST_NANOS
+                    || tenant.debtNanos(nowNanos) > 0
+                    || bytes > usage.freeBytes() / 2) {
+                throw rejection(writer, usage);
+            }
+            // An idle writer could never save up for a large write, so it pays afterwards.
+            tenantNanos = Math.min(tenantNanos, BURST_NANOS);
+            delay = 0;
         }
         own.pay(ownNanos, bytes, nowNanos);
         tenant.pay(tenantNanos, 0, nowNanos);

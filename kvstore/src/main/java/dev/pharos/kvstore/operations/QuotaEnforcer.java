@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * Enforces the backend quota, and the share of the heap for keys and leases (ADR 34). Unlike etcd's, the quota limits
  * the size in use, so no defragmentation is needed. Thread-safe.
  *
- * <p>History that {@link AutoMaintenance} is about to compact only slows its writers down ({@link HistoryThrottle}).
+ * <p>History that {@link AutoMaintenance} is about to compact throttles its heavy writers ({@link HistoryThrottle}).
  * When anything else fills a space, the heavy writers are rejected ({@link SpaceReserve}), and finally the NOSPACE
  * alarm is raised.
  */

@@ -1,12 +1,14 @@
 package dev.pharos.kvstore.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.wire.internal.Tenant;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,5 +49,12 @@ final class HistoryThrottleTest {
             }
         }
         assertThat(used).isBetween(LIMIT / 100 * 85, LIMIT);
+    }
+
+    @Test
+    void an_idle_writer_pays_for_a_large_write_afterwards() {
+        HistoryThrottle throttle = new HistoryThrottle(Duration.ofMinutes(1));
+        assertThat(write(throttle, LIGHT, LIMIT / 10, 0)).isZero();
+        assertThatThrownBy(() -> write(throttle, LIGHT, 1000, 0)).hasMessageContaining("too many requests");
     }
 }
