@@ -13,13 +13,16 @@ import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -58,8 +61,7 @@ public final class Session implements AutoCloseable {
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
     private final Client client;
-    private final AtomicReference<CompletableFuture<?>> lastScan =
-            new AtomicReference<>(CompletableFuture.completedFuture(null));
+    private final Map<Bytes, CompletableFuture<?>> lastScans = new ConcurrentHashMap<>();
     private final Duration ttl;
     private final OnLoss onLoss;
     private final Executor callbacks;
@@ -214,15 +216,26 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Lets the waiters that a member has rejected scan their queues one at a time.
+     * Lets the waiters that a member has rejected scan their queue one at a time.
      *
      * @param ended the caller must complete this future after its scan
-     * @return completes when the previous scan has ended
+     * @return completes when all earlier scans have ended
      * @hidden
      */
     @Internal
-    public CompletableFuture<?> enqueueScan(CompletableFuture<?> ended) {
-        return lastScan.getAndSet(ended).copy();
+    public CompletableFuture<?> enqueueScan(Bytes queue, CompletableFuture<?> ended) {
+        CompletableFuture<Void> own = new CompletableFuture<>();
+        CompletableFuture<?> earlier =
+                Objects.requireNonNullElse(lastScans.put(queue, own), CompletableFuture.completedFuture(null));
+        // The executor keeps a long chain of cancelled waiters from overflowing the stack.
+        whenDone(
+                CompletableFuture.allOf(earlier, ended),
+                (done, failure) -> {
+                    lastScans.remove(queue, own);
+                    own.complete(null);
+                },
+                client.dispatcher().serialExecutor());
+        return earlier.copy();
     }
 
     /** A write may learn of a loss seconds before the next renewal would. */

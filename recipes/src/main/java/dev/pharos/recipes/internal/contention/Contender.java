@@ -206,7 +206,7 @@ final class Contender {
     /** Each check scans the queue. Thousands of rejected waiters that check at once would all time out, repeatedly. */
     private void checkPositionInTurn() {
         CompletableFuture<Void> checked = new CompletableFuture<>();
-        CompletableFuture<?> turn = queue.session().enqueueScan(checked);
+        CompletableFuture<?> turn = queue.session().enqueueScan(queue.prefix(), checked);
         cancelAtTheEnd(turn);
         whenDone(
                 position.client().dispatcher().dispatch(turn),
