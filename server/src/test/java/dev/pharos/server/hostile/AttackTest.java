@@ -83,7 +83,7 @@ class AttackTest {
         Outcome outcome = server().attack(attack, QUIET, TIME);
         System.out.println(attack + "\n  before: " + outcome.before() + "\n  during: " + outcome.during());
         assertThat(outcome.during().failures()).as(outcome.toString()).isEmpty();
-        // Latencies depend on the machine, but a client that gets less than an answer a second is being starved.
+        // Latencies depend on the machine, but a client that gets fewer answers than this is being starved.
         assertThat((long) outcome.answersUnderFullAttack())
                 .as(outcome.toString())
                 .isGreaterThanOrEqualTo(Math.max(AttackTarget.MIN_ANSWERS, TIME.toSeconds()));

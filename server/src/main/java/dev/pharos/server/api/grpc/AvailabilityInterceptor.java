@@ -48,7 +48,8 @@ public final class AvailabilityInterceptor implements ServerInterceptor {
         if (wantsLeader && !hasLeader.getAsBoolean()) {
             return reject(call, EtcdError.NO_LEADER.toException());
         }
-        boolean needsCurrentState = wantsLeader || !(rpc == Rpc.MULTIPLEX || rpc.has(Rpc.Trait.LOCAL));
+        boolean needsCurrentState =
+                wantsLeader || !(rpc == Rpc.MULTIPLEX || rpc == Rpc.RANGE_STREAM || rpc.has(Rpc.Trait.LOCAL));
         if (needsCurrentState && isStalled.getAsBoolean()) {
             return isUnary && !wantsLeader
                     ? admitIfLocal(new TerminableCall<>(call), headers, next)
