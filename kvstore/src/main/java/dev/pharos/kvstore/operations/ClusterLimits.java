@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -169,8 +168,10 @@ public final class ClusterLimits {
         announced.keySet().removeAll(state.removed());
         announced.put(self, own);
         Set<Long> members = state.members().keySet();
-        MemberLimits smallest =
-                members.stream().map(announced::get).filter(Objects::nonNull).reduce(own, MemberLimits::min);
+        MemberLimits smallest = own;
+        for (long id : members) {
+            smallest = smallest.min(announced.getOrDefault(id, own));
+        }
         ApplyLimits perCommand = ApplyLimits.newBuilder()
                 .setMembership(state.membershipChecksum())
                 .setVisitedKeys(ApplyCost.MAX_VISITED_KEYS)
@@ -183,8 +184,9 @@ public final class ClusterLimits {
     /** Names the members that have the least memory for keys. */
     synchronized String membersWithSmallestHeap() {
         long least = agreement.smallest().keyBytes();
+        Map<Long, MemberLimits> known = Map.copyOf(announced);
         return agreement.cluster().sorted().stream()
-                .filter(member -> announced.getOrDefault(member.id(), own).keyBytes() == least)
+                .filter(member -> known.getOrDefault(member.id(), own).keyBytes() == least)
                 .map(member -> member.hasStarted() ? member.name() : member.hexId())
                 .collect(Collectors.joining(", "));
     }
