@@ -117,7 +117,6 @@ final class PassThroughCall extends LocalCall {
         byte[] request = onlyRequest;
         if (forwarded != null) {
             forwarded.halfClose();
-
         } else if (request == null) {
             end(Status.INTERNAL.withDescription("a unary call has no request"));
         } else if (method.is(Rpc.RANGE)) {

@@ -194,7 +194,6 @@ public final class KvOperations {
     public CompletionStage<DeleteRangeResponse> deleteRange(
             Principal principal, DeleteRangeRequest request, MemoryReservation reservation) {
         RequestValidator.validateDeleteRange(request);
-
         return withMemory(
                 reservation,
                 ReadCost.bytes(request, member.store().view()),

@@ -40,7 +40,6 @@ final class SpaceReserve {
     private static final int MAX_WRITERS = 10_000;
 
     private final Space space;
-
     private final LongSupplier nanoClock;
     private final Cache<WriterId, DecayingSum> writers;
 
@@ -72,7 +71,6 @@ final class SpaceReserve {
 
     SpaceReserve(Space space, LongSupplier nanoClock) {
         this.space = space;
-
         this.nanoClock = nanoClock;
         this.nextLogNanos = nanoClock.getAsLong();
         this.growth = new DecayingSum(0, nextLogNanos);

@@ -186,7 +186,6 @@ public final class Proposer {
     }
 
     private CompletableFuture<AppliedResult> propose(long id, byte[] bytes, CommandKind kind, long term) {
-
         long cost = bytes.length + OVERHEAD_BYTES;
         if (pendingBytes.addAndGet(cost) > limits.maxPendingBytes()) {
             pendingBytes.addAndGet(-cost);

@@ -30,7 +30,6 @@ final class FloodGuard extends Http2FrameListenerDecorator {
 
     private final LongSupplier clock;
     private long windowStartNanos;
-
     private int idleFrames;
 
     /** @param clock returns nanoseconds */

@@ -179,7 +179,6 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
     private static final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
         private final InternalProtocolNegotiator.ProtocolNegotiator plaintext =
                 InternalProtocolNegotiators.serverPlaintext();
-
         private final Optional<HttpConnectionGroup> http;
         private final ListenOptions options;
         private final ResponseLimits limits;

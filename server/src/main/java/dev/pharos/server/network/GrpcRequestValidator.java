@@ -107,7 +107,6 @@ final class GrpcRequestValidator {
             int bytes = bounds.maxBytes();
             try {
                 if (stream instanceof KnownLength) {
-
                     return original.parse(counted(stream));
                 }
                 byte[] content = stream.readNBytes(bytes);
@@ -241,7 +240,6 @@ final class GrpcRequestValidator {
         public void onMessage(Object message) {
             if (message instanceof Rejected rejection) {
                 call.reject(rejection);
-
             } else if (!call.rejected) {
                 service.onMessage((Q) message);
             }

@@ -74,7 +74,6 @@ public final class ForwardedCall<Q, A> {
     private @Nullable Future<?> search;
     private @Nullable Attempt attempt;
     private LongConsumer onPartialResponse = bytes -> {};
-
     private int requestedResponses;
     private boolean isRepeatable = true;
     private boolean isHalfClosed;
@@ -158,7 +157,6 @@ public final class ForwardedCall<Q, A> {
         tracker.timer.stop();
         if (attempt != null) {
             attempt.call.cancel("the call has ended", null);
-
             attempt = null;
         }
     }
@@ -314,7 +312,6 @@ public final class ForwardedCall<Q, A> {
             if (attempt != this) {
                 return;
             }
-
             if (!status.isOk()) {
                 onAttemptFailed(this, FailureKind.resetToUnavailable(status), trailers);
                 return;

@@ -29,7 +29,6 @@ public final class FairReadHandler extends ChannelDuplexHandler {
     static final int MAX_UNREAD_BYTES = 256 * 1024;
 
     private final ChannelHandler next;
-
     private final LongSupplier clock;
     private final Queue<ByteBuf> waiting = new ArrayDeque<>();
 
@@ -71,7 +70,6 @@ public final class FairReadHandler extends ChannelDuplexHandler {
     private void passOn(ChannelHandlerContext ctx) {
         if (!turnStarted && !waiting.isEmpty()) {
             turnStarted = true;
-
             turnStartNanos = clock.getAsLong();
         }
         long before = turnStartNanos;

@@ -43,7 +43,6 @@ final class FairReadHandlerTest {
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             ByteBuf bytes = (ByteBuf) message;
             nanos += bytes.readableBytes() * nanosPerByte;
-
             received.writeBytes(bytes);
             bytes.release();
             if (responseBytes > 0) {

@@ -90,7 +90,6 @@ public final class HttpConnection extends ChannelDuplexHandler {
     private final RequestHandler handler;
     private final ReceiveBudget budget;
     private final PausableRequestDecoder decoder;
-
     private @Nullable ChannelHandlerContext context;
     private @Nullable ReceiveAccount account;
     private @Nullable ScheduledFuture<?> headDeadline;
@@ -99,7 +98,6 @@ public final class HttpConnection extends ChannelDuplexHandler {
     private boolean inputEnded;
     private boolean closing;
     private boolean lingering;
-
     private int idleSeconds;
 
     private HttpConnection(RequestHandler handler, ReceiveBudget budget) {
@@ -234,7 +232,6 @@ public final class HttpConnection extends ChannelDuplexHandler {
         } else if (next instanceof HttpRequest request) {
             begin(ctx, request);
         } else if (next instanceof HttpContent content && exchange != null) {
-
             handleBody(exchange, content);
         }
     }
@@ -251,7 +248,6 @@ public final class HttpConnection extends ChannelDuplexHandler {
         }
         HttpServerExchange started = new HttpServerExchange(ctx, request, new ExchangeConnection(ctx));
         exchange = started;
-
         if (closing) {
             started.disableKeepAlive();
         }

@@ -78,7 +78,6 @@ public final class HttpServerExchange {
     private boolean bodyRead;
     private boolean started;
     private boolean ended;
-
     private boolean disconnectReported;
     private boolean bodyPaused;
     private long discardedBytes;
@@ -176,7 +175,7 @@ public final class HttpServerExchange {
         }
         int status = httpResponse.status();
         ByteBuf body = httpResponse.body();
-        completeHeaders(status, httpResponse.headers());
+        completeHeaders(httpResponse.headers());
         if (status != HttpResponseStatus.NO_CONTENT.code()) {
             responseHeaders.set("Content-Length", Integer.toString(body.readableBytes()));
         }
@@ -214,7 +213,7 @@ public final class HttpServerExchange {
     /** Starts a response of unknown length. */
     public void startResponse(int status, Map<String, String> headers) {
         started = true;
-        completeHeaders(status, headers);
+        completeHeaders(headers);
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, statusOf(status));
         responseHeaders.copyTo(response.headers());
         if (request.protocolVersion().isKeepAliveDefault()) {
@@ -322,8 +321,7 @@ public final class HttpServerExchange {
         listener = ExchangeListener.IGNORING;
     }
 
-    private void completeHeaders(int status, Map<String, String> headers) {
-
+    private void completeHeaders(Map<String, String> headers) {
         headers.forEach(responseHeaders::set);
         responseHeaders.set("Date", currentDate());
         if (!keepAlive) {
