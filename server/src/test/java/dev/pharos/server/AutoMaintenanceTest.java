@@ -257,18 +257,23 @@ final class AutoMaintenanceTest {
     void watches_and_then_backups_are_overtaken_only_when_the_space_requires_it() throws InterruptedException {
         startWithOwnClock(Long.MAX_VALUE);
         use = use.toBuilder().setWatchRevision(3).setBackupRevision(6).build();
-        writeHistoryUpTo(73);
-        pass(Duration.ofMinutes(2));
+        assertThat(nextCompactionAt(73)).isEqualTo(3);
         pass(Duration.ofMinutes(2));
         assertThat(store.compactRevision()).isEqualTo(3);
 
-        writeHistoryUpTo(90);
-        pass(Duration.ofMinutes(2));
-        assertThat(store.compactRevision()).isEqualTo(6);
+        assertThat(nextCompactionAt(90)).isEqualTo(6);
+        assertThat(nextCompactionAt(97)).isGreaterThan(6);
+    }
 
-        writeHistoryUpTo(97);
-        pass(Duration.ofMinutes(2));
-        assertThat(store.compactRevision()).isGreaterThan(6);
+    /** The maintenance skips a check while its previous step is still completing. */
+    private long nextCompactionAt(int percent) {
+        long before = store.compactRevision();
+        Await.until(() -> {
+            writeHistoryUpTo(percent);
+            pass(Duration.ofMinutes(2));
+            return store.compactRevision() > before;
+        });
+        return store.compactRevision();
     }
 
     @Test
