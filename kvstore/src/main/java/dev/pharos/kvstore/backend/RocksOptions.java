@@ -43,14 +43,12 @@ final class RocksOptions implements AutoCloseable {
     private final DBOptions database;
     private final ColumnFamilyOptions large;
     private final ColumnFamilyOptions small;
-    private final ColumnFamilyOptions v2;
 
     RocksOptions(BackendOptions options) {
         this.cache = register(new LRUCache(options.blockCacheBytes() + options.memtableBytes()));
         this.database = register(databaseOptions(options));
-        this.large = register(familyOptions(table(), options.memtableBytes()));
+        this.large = register(familyOptions(partitionedTable(), options.memtableBytes()));
         this.small = register(familyOptions(table(), SMALL_FAMILY_BUFFER_BYTES));
-        this.v2 = register(familyOptions(partitionedTable(), options.memtableBytes()));
     }
 
     DBOptions database() {
@@ -58,7 +56,7 @@ final class RocksOptions implements AutoCloseable {
     }
 
     ColumnFamilyOptions family(ColumnFamily family) {
-        return family == ColumnFamily.V2 ? v2 : family.isLarge() ? large : small;
+        return family.isLarge() ? large : small;
     }
 
     ColumnFamilyOptions smallFamily() {
@@ -85,7 +83,7 @@ final class RocksOptions implements AutoCloseable {
     }
 
     /**
-     * The v2 rows may be so short that a file contains millions of them. An unpartitioned filter would not stay in one
+     * Rows may be so short that a file contains millions of them. An unpartitioned filter would not stay in one
      * shard of the cache, and each lookup would read it again.
      */
     private BlockBasedTableConfig partitionedTable() {
