@@ -13,8 +13,9 @@ record NodeLimits(int leafBytes, int leafEntries, int fanout) {
     /** A leaf is replaced by up to three, so a new root may have three children. */
     private static final int MIN_FANOUT = 4;
 
+    /** A change copies a leaf and its parents. Larger nodes overload the garbage collector when keys are scattered. */
     static NodeLimits defaults() {
-        return new NodeLimits(4096, 128, 64);
+        return new NodeLimits(2048, 128, 32);
     }
 
     NodeLimits {

@@ -17,7 +17,9 @@ import dev.pharos.raft.check.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -276,6 +278,11 @@ final class Compactor implements AutoCloseable {
         /** Limits the memory for the dead keys of one step, which matters if the keys are long. */
         private static final long MAX_DEAD_BYTES = 4 << 20;
 
+        private static final int MAX_RECENT_PUTS = 4096;
+
+        /** The sizes of the puts that were scanned last. Locks are superseded soon, so this saves most lookups. */
+        private final Map<SubRevision, Long> recentPuts = new HashMap<>();
+
         private final long compactRevision;
         private final RowBatch batch = backend.newBatch();
         private final List<HistoryRow> deadKeys = new ArrayList<>();
@@ -340,28 +347,36 @@ final class Compactor implements AutoCloseable {
             if (row.previous().isPresent()) {
                 removePut(row.previous());
             }
-            if (!row.isPut() && row.revision().revision() < compactRevision) {
-                remove(row);
+            if (row.isPut()) {
+                if (recentPuts.size() == MAX_RECENT_PUTS) {
+                    recentPuts.clear();
+                }
+                recentPuts.put(row.revision(), row.storageBytes());
+            } else if (row.revision().revision() < compactRevision) {
+                remove(row.revision(), row.storageBytes());
                 deadKeys.add(row);
                 deadBytes += row.pair().length();
             }
         }
 
         private void removePut(SubRevision revision) {
+            Long known = recentPuts.remove(revision);
+            if (known != null) {
+                remove(revision, known);
+                return;
+            }
             byte[] value = backend.get(ColumnFamily.HISTORY, HistoryRow.key(revision.revision(), revision.sub()));
             if (value != null) {
                 HistoryRow superseded = HistoryRow.parse(revision, value);
                 if (superseded.isPut()) {
-                    remove(superseded);
+                    remove(revision, superseded.storageBytes());
                 }
             }
         }
 
-        private void remove(HistoryRow row) {
-            batch.delete(
-                    ColumnFamily.HISTORY,
-                    HistoryRow.key(row.revision().revision(), row.revision().sub()));
-            bytes += row.storageBytes();
+        private void remove(SubRevision revision, long storageBytes) {
+            batch.delete(ColumnFamily.HISTORY, HistoryRow.key(revision.revision(), revision.sub()));
+            bytes += storageBytes;
             removed++;
         }
 
