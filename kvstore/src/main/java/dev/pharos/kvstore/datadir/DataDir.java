@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 /** The data directory of a member and the paths in it. Creating the object doesn't access the disk. */
 public final class DataDir {
     /** The format of the files that this build writes. Raise it with each change that older builds would misread. */
-    public static final int FORMAT = 1;
+    public static final int FORMAT = 2;
 
     /** The file in a draft that names the directory of the former member. */
     private static final String REPLACES = "replaces";
