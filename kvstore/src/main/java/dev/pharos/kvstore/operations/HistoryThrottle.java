@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.runtime.budget.TokenBucket;
 import dev.pharos.wire.error.EtcdError;
 import java.time.Duration;
 import java.util.Comparator;
@@ -34,36 +35,22 @@ final class HistoryThrottle {
     private final Duration retention;
     private final Cache<WriterId, Pace> writers =
             Caffeine.newBuilder().maximumSize(10_000).executor(Runnable::run).build();
-    private volatile long slowedWriters;
+
+    @GuardedBy("this")
+    private long slowedWriters;
 
     /** A writer, and the bytes that it has recently written. */
     record Heaviest(WriterId writer, double bytes) {}
 
-    /** A token bucket whose rate may change with each write. */
     private static final class Pace {
-        /** When the writes so far are paid for. */
-        @GuardedBy("this")
-        private long paidAtNanos;
 
-        @GuardedBy("this")
-        private double recentBytes;
+        /** The tokens are nanoseconds, because the price of a byte changes with each write. */
+        final TokenBucket time;
+
+        double recentBytes;
 
         Pace(long nowNanos) {
-            this.paidAtNanos = nowNanos - BURST_NANOS;
-        }
-
-        synchronized long debtNanos(long nowNanos) {
-            return Math.max(-BURST_NANOS, paidAtNanos - nowNanos);
-        }
-
-        synchronized void pay(long nanos, long bytes, long nowNanos) {
-            paidAtNanos = nowNanos + debtNanos(nowNanos) + nanos;
-            recentBytes += bytes;
-        }
-
-        synchronized double decay() {
-            recentBytes *= DECAY;
-            return recentBytes;
+            this.time = new TokenBucket((double) BURST_NANOS, 1, nowNanos);
         }
     }
 
@@ -72,8 +59,8 @@ final class HistoryThrottle {
     }
 
     /** Counts a write without delaying it. */
-    void count(WriterId writer, long bytes, long nowNanos) {
-        paceOf(writer, nowNanos).pay(0, bytes, nowNanos);
+    synchronized void count(WriterId writer, long bytes, long nowNanos) {
+        paceOf(writer, nowNanos).recentBytes += (double) bytes;
     }
 
     /**
@@ -81,27 +68,25 @@ final class HistoryThrottle {
      *
      * @throws RequestRejectedException TOO_MANY_REQUESTS if its client would probably give up before that
      */
-    long delayNanos(WriterId writer, long bytes, SpaceUsage usage, long nowNanos) {
+    synchronized long delayNanos(WriterId writer, long bytes, SpaceUsage usage, long nowNanos) {
         double freeBytes = Math.max((double) usage.freeBytes(), MIN_FREE * usage.limitBytes());
-        long aloneNanos = (long) (bytes / freeBytes * retention.toNanos());
-        long ownNanos = aloneNanos * Math.max(1, slowedWriters);
-        long tenantNanos = writer.isWholeTenant() ? 0 : aloneNanos / WRITERS_PER_TENANT;
-        Pace own = paceOf(writer, nowNanos);
-        Pace tenant = paceOf(writer.wholeTenant(), nowNanos);
-        long delay = Math.max(own.debtNanos(nowNanos) + ownNanos, tenant.debtNanos(nowNanos) + tenantNanos);
+        double aloneNanos = (double) bytes / freeBytes * (double) retention.toNanos();
+        double ownNanos = aloneNanos * (double) Math.max(1, slowedWriters);
+        double tenantNanos = writer.isWholeTenant() ? 0 : aloneNanos / WRITERS_PER_TENANT;
+        TokenBucket own = paceOf(writer, nowNanos).time;
+        TokenBucket tenant = paceOf(writer.wholeTenant(), nowNanos).time;
+        // A write that costs more than a bucket holds waits until the bucket is full, and leaves a debt.
+        double maxNanos = bytes > usage.freeBytes() / 2 ? Double.MAX_VALUE : (double) BURST_NANOS;
+        tenantNanos = Math.min(tenantNanos, maxNanos);
+        long delay = Math.max(
+                own.nanosUntil(Math.min(ownNanos, maxNanos), nowNanos), tenant.nanosUntil(tenantNanos, nowNanos));
         if (delay > WriteGate.MAX_WAIT.toNanos()) {
-            if (own.debtNanos(nowNanos) > -BURST_NANOS
-                    || tenant.debtNanos(nowNanos) > 0
-                    || bytes > usage.freeBytes() / 2) {
-                throw rejection(writer, usage);
-            }
-            // An idle writer could never save up for a large write, so it pays afterwards.
-            tenantNanos = Math.min(tenantNanos, BURST_NANOS);
-            delay = 0;
+            throw rejection(writer, usage);
         }
-        own.pay(ownNanos, bytes, nowNanos);
-        tenant.pay(tenantNanos, 0, nowNanos);
-        return Math.max(0, delay);
+        own.take(ownNanos, nowNanos);
+        tenant.take(tenantNanos, nowNanos);
+        count(writer, bytes, nowNanos);
+        return delay;
     }
 
     private static RequestRejectedException rejection(WriterId writer, SpaceUsage usage) {
@@ -117,12 +102,13 @@ final class HistoryThrottle {
     }
 
     /** Lets the counts age, and returns the writer with the highest. Call it about once a second. */
-    Optional<Heaviest> tick(long nowNanos) {
+    synchronized Optional<Heaviest> tick(long nowNanos) {
+        writers.asMap().values().forEach(pace -> pace.recentBytes *= DECAY);
         slowedWriters = writers.asMap().values().stream()
-                .filter(pace -> pace.debtNanos(nowNanos) > 0)
+                .filter(pace -> pace.time.available(nowNanos) < 0)
                 .count();
         return writers.asMap().entrySet().stream()
-                .map(each -> new Heaviest(each.getKey(), each.getValue().decay()))
+                .map(each -> new Heaviest(each.getKey(), each.getValue().recentBytes))
                 .max(Comparator.comparingDouble(Heaviest::bytes));
     }
 }
