@@ -82,6 +82,11 @@
     </dependency>
     <dependency>
       <groupId>dev.pharos</groupId>
+      <artifactId>pharos-testservers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pharos</groupId>
       <artifactId>pharos-testkit</artifactId>
       <scope>test</scope>
     </dependency>
