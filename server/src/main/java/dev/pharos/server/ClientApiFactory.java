@@ -15,8 +15,6 @@ import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.grpc.AuthInterceptor;
 import dev.pharos.server.api.grpc.AvailabilityInterceptor;
 import dev.pharos.server.api.grpc.BackupService;
-import dev.pharos.server.api.grpc.ClientMetadataInterceptor;
-import dev.pharos.server.api.grpc.LearnerInterceptor;
 import dev.pharos.server.api.v2.V2Api;
 import dev.pharos.server.api.v2.V2PeerStatistics;
 import dev.pharos.server.cluster.leader.AvailabilityMonitor;
@@ -105,8 +103,7 @@ record ClientApiFactory(
                 : member.node().readIndex();
         AvailabilityMonitor monitor =
                 new AvailabilityMonitor(() -> member.status().leader(), read);
-        AvailabilityInterceptor calls =
-                new AvailabilityInterceptor(() -> member.status().leader() != 0, monitor::isStalled);
+        AvailabilityInterceptor calls = new AvailabilityInterceptor(member, monitor::isStalled);
         monitor.start(context.pools().timer(), options().raft().election(), new AvailabilityMonitor.Listener() {
             @Override
             public void leaderLost() {
@@ -133,8 +130,6 @@ record ClientApiFactory(
     private List<ServerInterceptor> createInterceptors(
             List<ServerServiceDefinition> definitions, AvailabilityInterceptor availability) {
         return List.of(
-                new LearnerInterceptor(member::isLearner),
-                new ClientMetadataInterceptor(),
                 availability,
                 new AuthInterceptor(
                         definitions,

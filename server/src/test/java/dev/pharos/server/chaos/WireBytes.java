@@ -1,6 +1,6 @@
 package dev.pharos.server.chaos;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayOutputStream;
 
@@ -52,13 +52,18 @@ public final class WireBytes {
 
     /** Adds the headers of a gRPC call. Messages may follow. */
     public WireBytes call(int stream, String method) {
+        return call(stream, method, new WireBytes());
+    }
+
+    public WireBytes call(int stream, String method, WireBytes moreHeaders) {
         WireBytes headers = new WireBytes()
                 .header(":method", "POST")
                 .header(":scheme", "http")
                 .header(":path", method)
                 .header("te", "trailers")
                 .header("content-type", "application/grpc");
-        return frame(HEADERS, END_HEADERS, stream, headers.bytes());
+        return frame(
+                HEADERS, END_HEADERS, stream, headers.say(moreHeaders.bytes()).bytes());
     }
 
     public WireBytes say(byte[] more) {
@@ -67,7 +72,7 @@ public final class WireBytes {
     }
 
     public WireBytes say(String text) {
-        return say(text.getBytes(US_ASCII));
+        return say(text.getBytes(ISO_8859_1));
     }
 
     public WireBytes say(int one) {

@@ -1,5 +1,7 @@
 package dev.pharos.server.api.grpc;
 
+import com.google.common.base.Utf8;
+import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
@@ -7,6 +9,7 @@ import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -18,9 +21,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Rejects calls and ends streams while this member has no leader or is stalled, so that their clients move to another
- * member. Without a leader, only the calls that require one are affected, as in etcd. Watch streams are not tracked:
- * the watch hub ends them itself, and they send too many messages for one more wrapper.
+ * Rejects the calls that this member cannot serve because it is a learner, has no leader or is stalled, and ends such
+ * streams, so that their clients move to another member. Without a leader, only the calls that require one are affected,
+ * as in etcd. Watch streams are not tracked: the watch hub ends them itself, and they send too many messages for one
+ * more wrapper.
  */
 public final class AvailabilityInterceptor implements ServerInterceptor {
     /**
@@ -28,14 +32,28 @@ public final class AvailabilityInterceptor implements ServerInterceptor {
      */
     public static final EtcdError STALLED = EtcdError.TIMEOUT_WAITING_FOR_APPLY;
 
-    private final BooleanSupplier hasLeader;
+    /** gRPC's own marshallers replace the bytes that are not ASCII. */
+    private static final Metadata.Key<byte[]> API_VERSION =
+            InternalMetadata.keyOf("client-api-version", new InternalMetadata.TrustedAsciiMarshaller<byte[]>() {
+                @Override
+                public byte[] toAsciiString(byte[] value) {
+                    return value;
+                }
+
+                @Override
+                public byte[] parseAsciiString(byte[] serialized) {
+                    return serialized;
+                }
+            });
+
+    private final MemberContext member;
     private final BooleanSupplier isStalled;
 
     /** The open streams and waiting reads, and whether each of them requires a leader. */
     private final Map<TerminableCall<?, ?>, Boolean> open = new ConcurrentHashMap<>();
 
-    public AvailabilityInterceptor(BooleanSupplier hasLeader, BooleanSupplier isStalled) {
-        this.hasLeader = hasLeader;
+    public AvailabilityInterceptor(MemberContext member, BooleanSupplier isStalled) {
+        this.member = member;
         this.isStalled = isStalled;
     }
 
@@ -43,9 +61,16 @@ public final class AvailabilityInterceptor implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Rpc rpc = Rpc.of(call.getMethodDescriptor());
+        if (member.isLearner() && !rpc.has(Rpc.Trait.ON_LEARNER)) {
+            return reject(call, EtcdError.NOT_SUPPORTED_FOR_LEARNER.toException());
+        }
+        byte[] version = headers.get(API_VERSION);
+        if (version != null && !Utf8.isWellFormed(version)) {
+            return reject(call, EtcdError.INVALID_CLIENT_API_VERSION.toException());
+        }
         boolean isUnary = call.getMethodDescriptor().getType().serverSendsOneMessage();
         boolean wantsLeader = wantsLeader(headers);
-        if (wantsLeader && !hasLeader.getAsBoolean()) {
+        if (wantsLeader && member.status().leader() == 0) {
             return reject(call, EtcdError.NO_LEADER.toException());
         }
         boolean needsCurrentState =
