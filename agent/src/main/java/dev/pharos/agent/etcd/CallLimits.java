@@ -8,6 +8,7 @@ import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.runtime.budget.ConnectionCloser;
 import dev.pharos.runtime.budget.FieldCount;
+import dev.pharos.runtime.budget.RequestFrameMeter;
 import dev.pharos.runtime.budget.UnreadBytesLimit;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
@@ -26,15 +27,12 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.io.ByteArrayInputStream;
@@ -56,7 +54,7 @@ final class CallLimits implements ServerInterceptor {
     private static final System.Logger LOG = System.getLogger(CallLimits.class.getName());
     private static final int CONNECTION_BYTES = 10 * 1024;
     private static final int WAITING_CALL_BYTES = 4 * 1024;
-    private static final int FRAME_OVERHEAD_BYTES = 256;
+
     private static final int MAX_OPERATIONS = 10_000;
 
     private final ChargedCall.Budgets budgets;
@@ -124,13 +122,13 @@ final class CallLimits implements ServerInterceptor {
         }
     }
 
-    /** Gives gRPC a copy of each frame, which is charged until gRPC has read its message. */
-    private static final class FrameCharger extends Http2FrameListenerDecorator {
+    /** Resets the streams for whose frames the client has no room. */
+    private static final class FrameCharger extends RequestFrameMeter {
         private final Account frames;
         private final Account waitingCalls;
 
         FrameCharger(GrpcHttp2ConnectionHandler grpc, Account frames, Account waitingCalls) {
-            super(grpc.decoder().frameListener());
+            super(grpc);
             this.frames = frames;
             this.waitingCalls = waitingCalls;
         }
@@ -161,23 +159,17 @@ final class CallLimits implements ServerInterceptor {
         }
 
         @Override
-        public int onDataRead(ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endOfStream)
+        protected boolean tryCharge(ChannelHandlerContext ctx, Http2Stream stream, long bytes, long messageLength)
                 throws Http2Exception {
-            int length = data.readableBytes();
-            if (!frames.tryCharge(FRAME_OVERHEAD_BYTES + length)) {
-                throw Http2Exception.streamError(streamId, Http2Error.ENHANCE_YOUR_CALM, "too many unread requests");
+            if (!frames.tryCharge(bytes)) {
+                throw Http2Exception.streamError(stream.id(), Http2Error.ENHANCE_YOUR_CALM, "too many unread requests");
             }
-            ByteBuf copy = new UnpooledHeapByteBuf(ctx.alloc(), length, length) {
-                @Override
-                protected void deallocate() {
-                    frames.release(FRAME_OVERHEAD_BYTES + length);
-                }
-            };
-            try {
-                return super.onDataRead(ctx, streamId, copy.writeBytes(data), padding, endOfStream);
-            } finally {
-                copy.release();
-            }
+            return true;
+        }
+
+        @Override
+        protected void release(ChannelHandlerContext ctx, long bytes) {
+            frames.release(bytes);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.pharos.agent.etcd;
 
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.runtime.budget.FairReadHandler;
+import dev.pharos.runtime.budget.RequestFrameMeter;
 import dev.pharos.runtime.http.HttpService;
 import io.grpc.HandlerRegistry;
 import io.grpc.Server;
@@ -63,6 +64,7 @@ public final class ProxyListener {
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)
                 .executor(loop)
+                .addStreamTracerFactory(RequestFrameMeter.TRACERS)
                 .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
                 .fallbackHandlerRegistry(methods)
                 .intercept(limits)

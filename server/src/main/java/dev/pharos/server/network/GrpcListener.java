@@ -1,6 +1,7 @@
 package dev.pharos.server.network;
 
 import dev.pharos.runtime.budget.FairReadHandler;
+import dev.pharos.runtime.budget.RequestFrameMeter;
 import dev.pharos.runtime.budget.UnreadBytesLimit;
 import dev.pharos.server.config.ServerOptions.ServiceOptions.KeepAliveOptions;
 import dev.pharos.server.network.ListenerGroup.BoundListener;
@@ -67,6 +68,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
                 .workerEventLoopGroup(loops.group())
                 .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
                 .directExecutor()
+                .addStreamTracerFactory(RequestFrameMeter.TRACERS)
                 // HTTP/1.1 connections never complete gRPC's handshake; ProtocolSniffer has its own timeout.
                 .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
                 .fallbackHandlerRegistry(new UnknownMethodRegistry(grpc));
@@ -182,18 +184,11 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
         private final Optional<HttpConnectionGroup> http;
         private final ListenOptions options;
         private final ResponseLimits limits;
-        private final Set<String> streamingPaths;
 
         SharedPortNegotiator(Optional<HttpConnectionGroup> http, ListenOptions options, GrpcServerConfig services) {
             this.http = http;
             this.options = options;
             this.limits = services.responseLimits();
-            this.streamingPaths = services.services().stream()
-                    .flatMap(service -> service.getMethods().stream())
-                    .map(ServerMethodDefinition::getMethodDescriptor)
-                    .filter(method -> !method.getType().clientSendsOneMessage())
-                    .map(method -> '/' + method.getFullMethodName())
-                    .collect(Collectors.toUnmodifiableSet());
         }
 
         @Override
@@ -212,7 +207,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
                     options.budget().memory(),
                     ConnectionActivity.of(connection)::tenant,
                     options.budget().onRejection());
-            InboundMessageLimiter.installIn(grpc, options, streamingPaths);
+            InboundMessageLimiter.installIn(grpc, options);
             GrpcRequestFilter.installIn(grpc, limits.rejectionMemory());
             return new FairReadHandler(plaintext.newHandler(grpc), System::nanoTime);
         }

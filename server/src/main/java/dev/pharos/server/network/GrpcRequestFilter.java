@@ -83,8 +83,7 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
 
     /** @param endedCalls the memory for calls that have ended */
     static void installIn(GrpcHttp2ConnectionHandler grpc, FairBudget endedCalls) {
-        GrpcRequestFilter filter = new GrpcRequestFilter(grpc.decoder().frameListener(), grpc, endedCalls);
-        grpc.decoder().frameListener(new FloodGuard(filter, System::nanoTime));
+        grpc.decoder().frameListener(new GrpcRequestFilter(grpc.decoder().frameListener(), grpc, endedCalls));
     }
 
     private void start(

@@ -25,6 +25,9 @@ enum GrpcAttack implements Attack {
     /** The same in frames of a few bytes, each of which could occupy a whole buffer. */
     TINY_FRAMES(target -> target.clients(20, socket -> message(target, socket, 2_000_000, 3))),
 
+    /** The same in frames that gRPC copies into larger arrays while the message is incomplete. */
+    SMALL_FRAMES(target -> target.clients(400, socket -> message(target, socket, 2_000_000, 1_000))),
+
     /** Complete requests on calls that the client never half-closes, so that there is no response. */
     UNENDED_REQUESTS(target -> target.clients(40, GrpcAttack::keepRequestsOpen)),
 

@@ -2,6 +2,7 @@ package dev.pharos.server.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.pharos.server.chaos.WireBytes;
 import dev.pharos.server.config.ServerOptions.ServiceOptions.KeepAliveOptions;
 import dev.pharos.server.listen.fakes.FakeServer;
@@ -10,24 +11,19 @@ import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.PoolArenaMetric;
-import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.buffer.PooledByteBufAllocatorMetric;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,9 +34,6 @@ final class InboundMessageLimiterTest {
     private static final int BUDGET_BYTES = 3 << 20;
     private static final int RST_STREAM = 3;
 
-    /** Fewer than the flood protection allows. */
-    private static final int EMPTY_FRAMES = 900;
-
     private final EventLoops loops = EventLoops.start(2, "gate-test");
     private final ReceiveBudget budget = new ReceiveBudget(BUDGET_BYTES);
     private final FakeServer services = new FakeServer();
@@ -50,22 +43,10 @@ final class InboundMessageLimiterTest {
                             Integer.MAX_VALUE,
                             budget,
                             new KeepAliveOptions(Duration.ofSeconds(5), Duration.ofHours(2), Duration.ofSeconds(20))),
-            ListenerProtocols.grpcOnly(services.grpc(List.of(new AllocatorRecorder()))),
+            ListenerProtocols.grpcOnly(services.grpc()),
             loops);
 
     private final Map<RawConnection, DefaultHttp2HeadersDecoder> decoders = new HashMap<>();
-
-    /** The allocator of the connection that made the last call. */
-    private volatile ByteBufAllocator allocator = ByteBufAllocator.DEFAULT;
-
-    private final class AllocatorRecorder implements ServerInterceptor {
-        @Override
-        public <Q, A> ServerCall.Listener<Q> interceptCall(
-                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            allocator = Http2Call.current().ctx().alloc();
-            return next.startCall(call, headers);
-        }
-    }
 
     @AfterEach
     void close() throws InterruptedException {
@@ -203,12 +184,38 @@ final class InboundMessageLimiterTest {
         return frames.bytes();
     }
 
-    /** A client that sends thousands of tiny frames costs more processor time than hundreds of normal ones. */
     @Test
-    void a_message_in_thousands_of_tiny_frames_closes_the_connection() throws Exception {
+    void tiny_frames_count_with_the_objects_that_hold_them() throws Exception {
         try (RawConnection client = call("/etcdserverpb.KV/Put")) {
-            client.send(inFrames(cutPut(4_000), 3));
-            assertThat(client.readToEnd()).contains("tiny frames");
+            client.send(inFrames(cutPut(BUDGET_BYTES / 200), 1));
+            assertThat(readHeaders(client)).contains("etcdserver: too many requests");
+        }
+        Await.until(() -> budget.heldBytes() == 0);
+    }
+
+    @Test
+    void a_compressed_request_counts_until_the_client_ends_the_stream() throws Exception {
+        byte[] value = new byte[500_000];
+        new Random(1).nextBytes(value);
+        ByteArrayOutputStream message = new ByteArrayOutputStream();
+        try (OutputStream gzip = new GZIPOutputStream(message)) {
+            cutPut(0).toBuilder().setValue(ByteString.copyFrom(value)).build().writeTo(gzip);
+        }
+        WireBytes encoding = new WireBytes().header("grpc-encoding", "gzip");
+        try (RawConnection client = new RawConnection(listener.port())) {
+            client.send(new WireBytes()
+                    .http2()
+                    .call(1, "/etcdserverpb.KV/Put", encoding)
+                    .bytes());
+            data(client, 0, new WireBytes().say(1).number(message.size(), 4).bytes());
+            sendInFrames(client, message.toByteArray());
+            // The response to a later call shows that the server has read the whole message.
+            readHeaders(client.send(
+                    new WireBytes().call(3, "/etcdserverpb.KV/Unknown").bytes()));
+
+            assertThat(budget.heldBytes()).isGreaterThan(value.length);
+            assertThat(readHeaders(data(client, WireBytes.END_STREAM, new byte[0])))
+                    .contains("grpc-status: 0");
         }
     }
 
@@ -257,37 +264,14 @@ final class InboundMessageLimiterTest {
 
     @Test
     void empty_frames_inside_a_message_use_no_memory() throws Exception {
-        PutRequest request = PutRequest.newBuilder()
-                .setKey(FakeServer.bytes("k"))
-                .setValue(FakeServer.bytes("v".repeat(40_000)))
-                .build();
-        byte[] put = request.toByteArray();
-        byte[] begin = Arrays.copyOf(put, 16_384);
-        byte[] more = Arrays.copyOfRange(put, 16_384, 32_768);
-        byte[] end = Arrays.copyOfRange(put, 32_768, put.length);
+        byte[] put = cutPut(1000).toByteArray();
         try (RawConnection client = call("/etcdserverpb.KV/Put")) {
-            data(data(data(client, 0, prefix(put.length)), 0, begin), 0, more);
-            readHeaders(data(client, WireBytes.END_STREAM, end));
-        }
-        long before = activeBuffers();
-        try (RawConnection client = call("/etcdserverpb.KV/Put")) {
-            data(data(client, 0, prefix(put.length)), 0, begin);
-            byte[] empty =
-                    new WireBytes().frame(WireBytes.DATA, 0, 1, new byte[0]).bytes();
-            for (int i = 0; i < EMPTY_FRAMES; i++) {
-                client.send(empty);
+            data(client, 0, prefix(put.length));
+            for (int i = 0; i < BUDGET_BYTES / 100; i++) {
+                data(client, 0, new byte[0]);
             }
-            data(client, 0, more);
-            assertThat(readHeaders(data(client, WireBytes.END_STREAM, end))).contains("grpc-status: 0");
+            assertThat(readHeaders(data(client, WireBytes.END_STREAM, put))).contains("grpc-status: 0");
         }
-        assertThat(activeBuffers() - before).isLessThan(EMPTY_FRAMES / 2);
-    }
-
-    private long activeBuffers() {
-        PooledByteBufAllocatorMetric metric = ((PooledByteBufAllocator) allocator).metric();
-        return Stream.concat(metric.directArenas().stream(), metric.heapArenas().stream())
-                .mapToLong(PoolArenaMetric::numActiveAllocations)
-                .sum();
     }
 
     /** Sends an incomplete message and waits until the server has received all of it. */
