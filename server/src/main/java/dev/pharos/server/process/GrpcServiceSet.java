@@ -52,7 +52,7 @@ import dev.pharos.server.api.locks.ElectionService;
 import dev.pharos.server.api.locks.LocalKvClient;
 import dev.pharos.server.api.locks.LockService;
 import dev.pharos.server.api.locks.TurnService;
-import dev.pharos.server.cluster.peer.HistoryUses;
+import dev.pharos.server.cluster.peer.HistoryUseCollector;
 import dev.pharos.server.cluster.peer.PeerApiRouter;
 import dev.pharos.server.cluster.peer.PeerClient;
 import dev.pharos.server.cluster.peer.PeerClient.PeerRejectedException;
@@ -104,7 +104,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     private final QuotaEnforcer quota;
     private final WriteGate gate;
     private final WatchHub hub;
-    private final HistoryUses historyUses;
+    private final HistoryUseCollector historyUses;
     private final LockWaiters turns;
     private final ActiveStore store;
     private final List<ServerServiceDefinition> definitions;
@@ -139,7 +139,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         this.leases = new LeaseOperations(member, renewals, gate, leaderForwarder);
         this.leaseService = new LeaseService(leases);
         this.hub = waiting.hub();
-        this.historyUses = new HistoryUses(member, hub, quota, context.peers());
+        this.historyUses = new HistoryUseCollector(member, hub, quota, context.peers());
         this.turns = waiting.turns();
         this.store = store;
         this.cluster = new ClusterOperations(
@@ -263,7 +263,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         return leases;
     }
 
-    public HistoryUses historyUses() {
+    public HistoryUseCollector historyUses() {
         return historyUses;
     }
 

@@ -62,7 +62,7 @@ public final class PeerApiRouter implements RequestHandler {
     private final MaintenanceOperations maintenance;
     private final DowngradeOperations downgrades;
     private final WatchHub watches;
-    private final HistoryUses history;
+    private final HistoryUseCollector history;
 
     public PeerApiRouter(
             long clusterId,
@@ -71,7 +71,7 @@ public final class PeerApiRouter implements RequestHandler {
             MaintenanceOperations maintenance,
             DowngradeOperations downgrades,
             WatchHub watches,
-            HistoryUses history) {
+            HistoryUseCollector history) {
         this.history = history;
         this.clusterId = Long.toHexString(clusterId);
         this.cluster = cluster;

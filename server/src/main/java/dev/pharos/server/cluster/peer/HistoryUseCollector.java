@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** Finds out which history the watches and backups of all members still need, and who writes it. Thread-safe. */
-public final class HistoryUses {
+public final class HistoryUseCollector {
     /** A continuous backup reads every second. One that has been silent for this long counts as stopped. */
     private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(1);
 
@@ -31,7 +31,7 @@ public final class HistoryUses {
             .executor(Runnable::run)
             .build();
 
-    public HistoryUses(MemberContext member, WatchHub watches, QuotaEnforcer quota, PeerClient peers) {
+    public HistoryUseCollector(MemberContext member, WatchHub watches, QuotaEnforcer quota, PeerClient peers) {
         this.member = member;
         this.watches = watches;
         this.quota = quota;
