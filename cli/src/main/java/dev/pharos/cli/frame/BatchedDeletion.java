@@ -22,7 +22,7 @@ public final class BatchedDeletion {
     private BatchedDeletion() {}
 
     /** Sends a deletion. If it is too large, trims its ranges and sends it again. */
-    public static <T> T retryAfter(Runnable trimming, Supplier<T> deletion) {
+    public static <T> T withTrimming(Runnable trimming, Supplier<T> deletion) {
         try {
             return deletion.get();
         } catch (CallFailedException failure) {

@@ -62,7 +62,7 @@ final class SplitDeletionTest {
             KeyRange range = KeyRange.prefix(Bytes.fromUtf8("p/"));
             assertThatThrownBy(() -> kv.delete(Delete.range(range))).hasMessageContaining("changed bytes");
 
-            BatchedDeletion.retryAfter(() -> BatchedDeletion.trim(kv, range), () -> kv.delete(Delete.range(range)));
+            BatchedDeletion.withTrimming(() -> BatchedDeletion.trim(kv, range), () -> kv.delete(Delete.range(range)));
 
             assertThat(kv.get(Get.prefix("p")).keyValues())
                     .extracting(pair -> pair.key().toUtf8())

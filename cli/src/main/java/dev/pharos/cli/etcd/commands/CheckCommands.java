@@ -258,7 +258,7 @@ public final class CheckCommands {
     private void deleteKeys() throws InterruptedException {
         KeyRange keys = KeyRange.from(range.key(), range.rangeEnd());
         Kv kv = client.kv().withTimeout(command.unlimited());
-        long revision = BatchedDeletion.retryAfter(
+        long revision = BatchedDeletion.withTrimming(
                         () -> BatchedDeletion.trim(kv, keys), () -> kv.delete(Delete.range(keys)))
                 .revision();
         if (command.arguments().isTrue("auto-compact")) {

@@ -249,7 +249,7 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
         // Without its checkpoint, an agent that starts between two batches copies everything again.
         ToLongFunction<Delete> deleter = batch ->
                 commitWithoutAgent(kv, guard.then(batch, checkpoint)).delete(0).deleted();
-        BatchedDeletion.retryAfter(
+        BatchedDeletion.withTrimming(
                 () -> ranges.forEach(range -> BatchedDeletion.trim(kv, range, deleter)),
                 () -> commitWithoutAgent(kv, removal));
     }
