@@ -43,7 +43,6 @@ final class HistoryThrottle {
     record Heaviest(WriterId writer, double bytes) {}
 
     private static final class Pace {
-
         /** The tokens are nanoseconds, because the price of a byte changes with each write. */
         final TokenBucket time;
 
@@ -75,7 +74,8 @@ final class HistoryThrottle {
         double tenantNanos = writer.isWholeTenant() ? 0 : aloneNanos / WRITERS_PER_TENANT;
         TokenBucket own = paceOf(writer, nowNanos).time;
         TokenBucket tenant = paceOf(writer.wholeTenant(), nowNanos).time;
-        // A write that costs more than a bucket holds waits until the bucket is full, and leaves a debt.
+        // A write that costs more than a bucket holds waits until the bucket is full, unless it would take most of the
+        // free space. Only its writer pays the rest afterwards, so that the tenant's other writers continue.
         double maxNanos = bytes > usage.freeBytes() / 2 ? Double.MAX_VALUE : (double) BURST_NANOS;
         tenantNanos = Math.min(tenantNanos, maxNanos);
         long delay = Math.max(

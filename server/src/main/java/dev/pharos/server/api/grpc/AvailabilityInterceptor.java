@@ -25,6 +25,8 @@ import java.util.function.BooleanSupplier;
  * streams, so that their clients move to another member. Without a leader, only the calls that require one are affected,
  * as in etcd. Watch streams are not tracked: the watch hub ends them itself, and they send too many messages for one
  * more wrapper.
+ *
+ * <p>In etcd's order, this interceptor also validates the API version that a client announces.
  */
 public final class AvailabilityInterceptor implements ServerInterceptor {
     /**
@@ -61,6 +63,7 @@ public final class AvailabilityInterceptor implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Rpc rpc = Rpc.of(call.getMethodDescriptor());
+        // Ranges pass, because only the request shows whether they are serializable.
         if (member.isLearner() && !rpc.has(Rpc.Trait.ON_LEARNER)) {
             return reject(call, EtcdError.NOT_SUPPORTED_FOR_LEARNER.toException());
         }

@@ -20,7 +20,7 @@ public final class ServerInfoMetrics extends MetricRegistry {
     private final LabelledMetric<Gauge> memory =
             gauges("pharos_memory_bytes", "Memory used by a part of the memory plan.", "part");
     private final LabelledMetric<Gauge> memoryLimits =
-            gauges("pharos_memory_limit_bytes", "Heap limit of a part of the memory plan.", "part");
+            gauges("pharos_memory_limit_bytes", "Limit of a part of the memory plan.", "part");
     private final LabelledMetric<Gauge> versions =
             gauges("etcd_server_version", "1 for the version of this server.", "server_version");
     private final LabelledMetric<Gauge> ids =
