@@ -54,7 +54,6 @@ final class CallLimits implements ServerInterceptor {
     private static final System.Logger LOG = System.getLogger(CallLimits.class.getName());
     private static final int CONNECTION_BYTES = 10 * 1024;
     private static final int WAITING_CALL_BYTES = 4 * 1024;
-
     private static final int MAX_OPERATIONS = 10_000;
 
     private final ChargedCall.Budgets budgets;
@@ -159,7 +158,7 @@ final class CallLimits implements ServerInterceptor {
         }
 
         @Override
-        protected boolean tryCharge(ChannelHandlerContext ctx, Http2Stream stream, long bytes, long messageLength)
+        protected boolean admit(ChannelHandlerContext ctx, Http2Stream stream, long bytes, long messageLength)
                 throws Http2Exception {
             if (!frames.tryCharge(bytes)) {
                 throw Http2Exception.streamError(stream.id(), Http2Error.ENHANCE_YOUR_CALM, "too many unread requests");

@@ -86,18 +86,6 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
         grpc.decoder().frameListener(new GrpcRequestFilter(grpc.decoder().frameListener(), grpc, endedCalls));
     }
 
-    private void start(
-            ChannelHandlerContext ctx, int streamId, Http2Headers headers, Http2Call.StartAction<Http2Exception> action)
-            throws Http2Exception {
-        context = ctx;
-        Http2Call call = new Http2Call(grpc, ctx, streamId);
-        call.runAsCurrent(action);
-        Http2Stream stream = grpc.connection().stream(streamId);
-        if (!call.isAdmitted() && headers.method() != null && stream != null) {
-            charge(ctx, stream);
-        }
-    }
-
     private void charge(ChannelHandlerContext ctx, Http2Stream stream) {
         if (ended == null) {
             ended = endedCalls.open(Tenant.of(ctx.channel().remoteAddress()), ctx.channel());
@@ -107,15 +95,7 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
         }
     }
 
-    @Override
-    public void onHeadersRead(
-            ChannelHandlerContext ctx, int streamId, Http2Headers headers, int padding, boolean endOfStream)
-            throws Http2Exception {
-        if (accept(ctx, streamId, headers, endOfStream)) {
-            start(ctx, streamId, headers, () -> super.onHeadersRead(ctx, streamId, headers, padding, endOfStream));
-        }
-    }
-
+    /** Netty's decoder passes all headers to this overload. */
     @Override
     public void onHeadersRead(
             ChannelHandlerContext ctx,
@@ -127,13 +107,16 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
             int padding,
             boolean endOfStream)
             throws Http2Exception {
-        if (accept(ctx, streamId, headers, endOfStream)) {
-            start(
-                    ctx,
-                    streamId,
-                    headers,
-                    () -> super.onHeadersRead(
-                            ctx, streamId, headers, streamDependency, weight, exclusive, padding, endOfStream));
+        if (!accept(ctx, streamId, headers, endOfStream)) {
+            return;
+        }
+        context = ctx;
+        Http2Call call = new Http2Call(grpc, ctx, streamId);
+        call.runAsCurrent(() ->
+                super.onHeadersRead(ctx, streamId, headers, streamDependency, weight, exclusive, padding, endOfStream));
+        Http2Stream stream = grpc.connection().stream(streamId);
+        if (!call.isAdmitted() && headers.method() != null && stream != null) {
+            charge(ctx, stream);
         }
     }
 
@@ -150,7 +133,7 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
         return false;
     }
 
-    /** Headers without a method are the trailers of an accepted request. */
+    /** Headers without a method are trailers or malformed, and the next listeners reset their stream. */
     private @Nullable Http2Headers rejectionOf(ChannelHandlerContext ctx, Http2Headers headers) {
         CharSequence method = headers.method();
         if (method == null) {

@@ -58,7 +58,7 @@ final class InboundMessageLimiter extends RequestFrameMeter {
     }
 
     @Override
-    protected boolean tryCharge(ChannelHandlerContext ctx, Http2Stream stream, long bytes, long messageLength)
+    protected boolean admit(ChannelHandlerContext ctx, Http2Stream stream, long bytes, long messageLength)
             throws Http2Exception {
         if (messageLength > maxMessageBytes) {
             reject(ctx, stream, GrpcRejection.messageTooLarge(messageLength, maxMessageBytes));
@@ -123,7 +123,6 @@ final class InboundMessageLimiter extends RequestFrameMeter {
 
     /** Rejects a call. The service sees a cancelled call, and the rest of the request is ignored. */
     private void reject(ChannelHandlerContext ctx, Http2Stream stream, Status status) throws Http2Exception {
-
         discard(stream);
         super.onRstStreamRead(ctx, stream.id(), Http2Error.CANCEL.code());
         // gRPC may have ended the call already. A second end would close the connection, with all other calls.

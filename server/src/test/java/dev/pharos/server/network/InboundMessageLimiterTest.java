@@ -10,6 +10,8 @@ import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import io.grpc.ManagedChannel;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
@@ -253,6 +255,38 @@ final class InboundMessageLimiterTest {
             data(client, WireBytes.END_STREAM, new byte[0]);
             assertThat(readHeaders(client)).contains("grpc-status: 0");
             Await.until(() -> budget.heldBytes() <= 0);
+        }
+    }
+
+    @Test
+    void the_charge_of_an_open_stream_stays_small_and_ends_with_its_last_message() throws Exception {
+        byte[] request = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(FakeServer.bytes("k".repeat(30_000))))
+                .build()
+                .toByteArray();
+        WireBytes messages = new WireBytes();
+        for (int bytes = 0; bytes < 2 * BUDGET_BYTES; bytes += request.length) {
+            messages.say(prefix(request.length)).say(request);
+        }
+        try (RawConnection client = call("/etcdserverpb.Watch/Watch")) {
+            sendInFrames(client, messages.say(prefix(request.length)).bytes());
+            client.send(new WireBytes().call(3, "/etcdserverpb.KV/Unknown").bytes());
+            assertThat(readHeaders(client)).contains("grpc-status: 12");
+            assertThat(budget.heldBytes()).isBetween(1L, 5L * request.length);
+
+            sendInFrames(client, request);
+            Await.until(() -> budget.heldBytes() == 0);
+        }
+    }
+
+    @Test
+    void trailers_reset_their_stream_and_end_its_charge() throws Exception {
+        try (RawConnection client = sendIncomplete(100_000)) {
+            client.send(new WireBytes()
+                    .frame(WireBytes.HEADERS, WireBytes.END_HEADERS | WireBytes.END_STREAM, 1, new byte[0])
+                    .bytes());
+            assertThat(readHeaders(client)).as("only a reset").isEmpty();
+            Await.until(() -> budget.heldBytes() == 0);
         }
     }
 

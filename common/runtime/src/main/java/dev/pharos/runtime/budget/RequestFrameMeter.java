@@ -15,9 +15,7 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.concurrent.FastThreadLocal;
-import java.util.LinkedList;
 import java.util.Objects;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +31,7 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
     public static final ServerStreamTracer.Factory TRACERS = new ServerStreamTracer.Factory() {
         @Override
         public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-            return Objects.requireNonNull(STARTING.get());
+            return Objects.requireNonNull(STARTING.get(), "gRPC has started a stream outside of onHeadersRead");
         }
     };
 
@@ -45,9 +43,6 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
 
     private final Http2Connection connection;
     private final Http2Connection.PropertyKey key;
-
-    /** @param lastMessage the number of the last message of which the frame has a part, counted from 1 */
-    private record Frame(long lastMessage, int bytes) {}
 
     protected RequestFrameMeter(Http2ConnectionHandler grpc) {
         super(grpc.decoder().frameListener());
@@ -62,22 +57,22 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
     }
 
     /**
-     * Charges for a frame, or ends its stream and returns false.
+     * Charges for a frame. To reject it, throws a stream error, or ends the stream and returns false.
      *
      * @param messageLength the largest length of a message that the frame announces
      */
-    protected abstract boolean tryCharge(ChannelHandlerContext ctx, Http2Stream stream, long bytes, long messageLength)
+    protected abstract boolean admit(ChannelHandlerContext ctx, Http2Stream stream, long bytes, long messageLength)
             throws Http2Exception;
 
     protected abstract void release(ChannelHandlerContext ctx, long bytes);
 
     protected final long bytesOf(Http2Stream stream) {
-        return stream.getProperty(key) instanceof Requests requests ? requests.heldBytes : 0;
+        return stream.getProperty(key) instanceof Requests requests ? requests.heldBytes() : 0;
     }
 
     protected final void discard(Http2Stream stream) {
         if (stream.removeProperty(key) instanceof Requests requests) {
-            requests.releaseThrough(Long.MAX_VALUE);
+            requests.releaseThrough(requests.begunMessages);
         }
     }
 
@@ -112,7 +107,8 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
             throws Http2Exception {
         Http2Stream stream = connection.stream(streamId);
         Requests requests = stream.getProperty(key);
-        if (requests == null || !(data.isReadable() ? requests.tryHold(stream, data) : endOfStream)) {
+        boolean isIgnored = !data.isReadable() && !endOfStream;
+        if (requests == null || isIgnored || !requests.tryHold(stream, data)) {
             return data.readableBytes() + padding;
         }
         // The frame itself would keep the whole buffer alive into which it was read.
@@ -123,16 +119,18 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
         return padding;
     }
 
-    /** The inbound data of one stream. */
+    /**
+     * The inbound data of one stream. A frame may share its array with any frame that arrived before gRPC had read it. Its
+     * charge therefore passes through three generations, which advance whenever gRPC has read all messages that had begun
+     * at the previous advance. A stream without unread messages has no charge.
+     */
     private final class Requests extends ServerStreamTracer {
-
         private final ChannelHandlerContext ctx;
 
-        // An array would keep its size after a burst of frames, without a charge.
-        @SuppressWarnings("JdkObsolete")
-        private final Queue<Frame> frames = new LinkedList<>();
-
-        private long heldBytes;
+        private long newBytes;
+        private long waitingBytes;
+        private long sharedBytes;
+        private long advanceAtMessage;
         private long begunMessages;
         private long readMessages;
         private int prefixBytes;
@@ -148,11 +146,15 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
 
         boolean tryHold(Http2Stream stream, ByteBuf data) throws Http2Exception {
             int bytes = FRAME_OVERHEAD_BYTES + data.readableBytes();
-            if (!tryCharge(ctx, stream, bytes, readLengths(data))) {
+            if (!admit(ctx, stream, bytes, readLengths(data))) {
                 return false;
             }
-            heldBytes += bytes;
-            return frames.add(new Frame(begunMessages, bytes));
+            newBytes += bytes;
+            return true;
+        }
+
+        long heldBytes() {
+            return newBytes + waitingBytes + sharedBytes;
         }
 
         /** Follows the boundaries of the messages, and returns the largest length that the data announces. */
@@ -182,7 +184,9 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
         @Override
         public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
             readMessages++;
-            releaseThrough(isHeldBack ? 0 : readMessages);
+            if (!isHeldBack) {
+                releaseThrough(readMessages);
+            }
         }
 
         void onEnd() {
@@ -191,11 +195,14 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
         }
 
         void releaseThrough(long message) {
-            long before = heldBytes;
-            while (!frames.isEmpty() && frames.element().lastMessage() <= message) {
-                heldBytes -= frames.remove().bytes();
+            long before = heldBytes();
+            while (advanceAtMessage <= message && heldBytes() > 0) {
+                sharedBytes = waitingBytes;
+                waitingBytes = newBytes;
+                newBytes = 0;
+                advanceAtMessage = begunMessages;
             }
-            release(ctx, before - heldBytes);
+            release(ctx, before - heldBytes());
         }
     }
 }
