@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -271,7 +272,11 @@ public final class FairBudget {
 
         Share enterChild(Object childKey, long bytes) {
             while (true) {
-                Share child = children.computeIfAbsent(childKey, absent -> new Share(this, absent));
+                // computeIfAbsent may take a lock even if the key is present.
+                Share child = children.get(childKey);
+                if (child == null) {
+                    child = children.computeIfAbsent(childKey, absent -> new Share(this, absent));
+                }
                 long before = child.held.get();
                 if (before == REMOVED) {
                     children.remove(childKey, child);
@@ -308,6 +313,7 @@ public final class FairBudget {
     /** The memory that one call, stream or response holds. A closed account accepts and ignores every charge. */
     public final class Account implements AutoCloseable {
         private final @Nullable Object connection;
+        private final int hash = ThreadLocalRandom.current().nextInt();
         private volatile Tenant tenant;
         private volatile @Nullable Runnable eviction;
 
@@ -463,6 +469,17 @@ public final class FairBudget {
 
         public boolean isClosed() {
             return isClosed;
+        }
+
+        /** The JVM's own hash code would inflate the monitor of each account, which costs more than all its charges. */
+        @Override
+        public int hashCode() {
+            return hash;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return this == other;
         }
 
         /** Releases all that the account holds. */
