@@ -159,8 +159,10 @@ public final class ApplyCost {
     }
 
     private void readValues(KeyRange range, long limit) {
-        long count = count(range, limit);
-        reads.add(Math.max(1, count), count * ReadMeter.VALUE_OVERHEAD_BYTES + index.pairBytes(range, limit));
+        long bytes = index.pairBytes(range, limit);
+        // A live pair is never empty, which saves a second lookup.
+        long count = range.isSingle() ? Long.signum(bytes) : count(range, limit);
+        reads.add(Math.max(1, count), count * ReadMeter.VALUE_OVERHEAD_BYTES + bytes);
     }
 
     private void add(PutRequest put) {

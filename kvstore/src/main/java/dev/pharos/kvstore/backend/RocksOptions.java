@@ -43,11 +43,15 @@ final class RocksOptions implements AutoCloseable {
     private final DBOptions database;
     private final ColumnFamilyOptions large;
     private final ColumnFamilyOptions small;
+    private final ColumnFamilyOptions v2;
 
     RocksOptions(BackendOptions options) {
         this.cache = register(new LRUCache(options.blockCacheBytes() + options.memtableBytes()));
         this.database = register(databaseOptions(options));
-        this.large = register(familyOptions(partitionedTable(), options.memtableBytes()));
+        // These rows are looked up only if the key index says that they exist, so the last level needs no filter.
+        this.large = register(
+                familyOptions(partitionedTable(), options.memtableBytes()).setOptimizeFiltersForHits(true));
+        this.v2 = register(familyOptions(partitionedTable(), options.memtableBytes()));
         this.small = register(familyOptions(table(), SMALL_FAMILY_BUFFER_BYTES));
     }
 
@@ -56,7 +60,7 @@ final class RocksOptions implements AutoCloseable {
     }
 
     ColumnFamilyOptions family(ColumnFamily family) {
-        return family.isLarge() ? large : small;
+        return family == ColumnFamily.V2 ? v2 : family.isLarge() ? large : small;
     }
 
     ColumnFamilyOptions smallFamily() {
