@@ -38,6 +38,9 @@ final class ResponseFlowControl {
         }
     };
 
+    /** The charge for the call itself limits the number of responses up to this size. */
+    private static final int INCLUDED_BYTES = 512;
+
     private final ResponseLimits limits;
 
     ResponseFlowControl(ResponseLimits limits) {
@@ -123,7 +126,7 @@ final class ResponseFlowControl {
             InputStream response = descriptor.streamResponse(message);
             int bytes = length(response);
             Account account = memory;
-            if (account != null && http2 != null) {
+            if (account != null && http2 != null && bytes > INCLUDED_BYTES) {
                 if (bytes <= ResponseMemoryBudget.UNCOUNTED_BYTES) {
                     account.charge(bytes);
                 } else if (bytes > ResponseChunkReader.CHUNK_BYTES || !account.tryCharge(bytes)) {

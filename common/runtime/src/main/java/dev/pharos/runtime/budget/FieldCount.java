@@ -8,6 +8,9 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.WireFormat;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.Compare;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import java.io.IOException;
@@ -70,7 +73,9 @@ public final class FieldCount {
     private static long objects(Message message) {
         long count = 2 + objects(message.getUnknownFields());
         // Reflection is slow, especially in a new JVM, so the most common requests avoid it.
-        if (message instanceof TxnRequest txn) {
+        if (message instanceof RangeRequest || message instanceof PutRequest || message instanceof Compare) {
+            return count;
+        } else if (message instanceof TxnRequest txn) {
             return count
                     + objects(txn.getCompareList())
                     + objects(txn.getSuccessList())

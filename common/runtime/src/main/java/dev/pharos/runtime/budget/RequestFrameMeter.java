@@ -107,12 +107,13 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
             throws Http2Exception {
         Http2Stream stream = connection.stream(streamId);
         Requests requests = stream.getProperty(key);
-        boolean isIgnored = !data.isReadable() && !endOfStream;
-        if (requests == null || isIgnored || !requests.tryHold(stream, data)) {
+        // The frame itself would keep the whole buffer alive into which it was read.
+        byte[] copy = ByteBufUtil.getBytes(data);
+        boolean isIgnored = copy.length == 0 && !endOfStream;
+        if (requests == null || isIgnored || (copy.length > 0 && !requests.tryHold(stream, copy))) {
             return data.readableBytes() + padding;
         }
-        // The frame itself would keep the whole buffer alive into which it was read.
-        super.onDataRead(ctx, streamId, Unpooled.wrappedBuffer(ByteBufUtil.getBytes(data)), 0, endOfStream);
+        super.onDataRead(ctx, streamId, Unpooled.wrappedBuffer(copy), 0, endOfStream);
         if (endOfStream) {
             requests.onEnd();
         }
@@ -122,7 +123,8 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
     /**
      * The inbound data of one stream. A frame may share its array with any frame that arrived before gRPC had read it. Its
      * charge therefore passes through three generations, which advance whenever gRPC has read all messages that had begun
-     * at the previous advance. A stream without unread messages has no charge.
+     * at the previous advance. A stream without unread messages has no charge, and one with a lasting backlog
+     * pays up to three times that backlog.
      */
     private final class Requests extends ServerStreamTracer {
         private final ChannelHandlerContext ctx;
@@ -144,8 +146,8 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
             this.ctx = ctx;
         }
 
-        boolean tryHold(Http2Stream stream, ByteBuf data) throws Http2Exception {
-            int bytes = FRAME_OVERHEAD_BYTES + data.readableBytes();
+        boolean tryHold(Http2Stream stream, byte[] data) throws Http2Exception {
+            int bytes = FRAME_OVERHEAD_BYTES + data.length;
             if (!admit(ctx, stream, bytes, readLengths(data))) {
                 return false;
             }
@@ -158,16 +160,16 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
         }
 
         /** Follows the boundaries of the messages, and returns the largest length that the data announces. */
-        private long readLengths(ByteBuf data) {
+        private long readLengths(byte[] data) {
             long largest = 0;
-            for (int position = data.readerIndex(); position < data.writerIndex(); ) {
+            for (int position = 0; position < data.length; ) {
                 if (remaining > 0) {
-                    int step = (int) Math.min(remaining, data.writerIndex() - position);
+                    int step = (int) Math.min(remaining, data.length - position);
                     remaining -= step;
                     position += step;
                 } else {
                     begunMessages += prefixBytes == 0 ? 1 : 0;
-                    prefix = prefix << Byte.SIZE | data.getUnsignedByte(position++);
+                    prefix = prefix << Byte.SIZE | Byte.toUnsignedInt(data[position++]);
                     prefixBytes = (prefixBytes + 1) % PREFIX_BYTES;
                     remaining = prefixBytes == 0 ? Integer.toUnsignedLong(prefix) : 0;
                     largest = Math.max(largest, remaining);
