@@ -22,9 +22,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the size and the memory of inbound gRPC messages. A message whose announced length is too large is rejected when
- * its first bytes arrive, as Go's server does. Each frame counts against a budget until gRPC has passed its message to
- * the service. Owned by the event loop of the connection.
+ * Limits the size and the memory of inbound gRPC messages. A message whose announced length is too large is rejected
+ * when its first bytes arrive, as Go's server does. Each frame counts against a budget until gRPC has passed its
+ * message to the service. Owned by the event loop of the connection.
  */
 final class InboundMessageLimiter extends RequestFrameMeter {
 

@@ -19,9 +19,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts each data frame of a gRPC connection until all messages in it have been passed to their service. The release of
- * a frame's buffer does not show that moment, because gRPC copies small frames into larger arrays while they wait. The
- * server must have {@link #TRACERS}. Owned by the event loop of the connection, which must also run its calls.
+ * Counts each data frame of a gRPC connection until all messages in it have been passed to their service. The release
+ * of a frame's buffer does not show that moment, because gRPC copies small frames into larger arrays while they wait.
+ * The server must have {@link #TRACERS}. Owned by the event loop of the connection, which must also run its calls.
  */
 public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
 
@@ -121,9 +121,9 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
     }
 
     /**
-     * The inbound data of one stream. A frame may share its array with any frame that arrived before gRPC had read it. Its
-     * charge therefore passes through three generations, which advance whenever gRPC has read all messages that had begun
-     * at the previous advance. A stream without unread messages has no charge, and one with a lasting backlog
+     * The inbound data of one stream. A frame may share its array with any frame that arrived before gRPC had read it.
+     * Its charge therefore passes through three generations, which advance whenever gRPC has read all messages that had
+     * begun at the previous advance. A stream without unread messages has no charge, and one with a lasting backlog
      * pays up to three times that backlog.
      */
     private final class Requests extends ServerStreamTracer {

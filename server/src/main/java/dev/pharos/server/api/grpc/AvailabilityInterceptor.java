@@ -22,9 +22,9 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Rejects the calls that this member cannot serve because it is a learner, has no leader or is stalled, and ends such
- * streams, so that their clients move to another member. Without a leader, only the calls that require one are affected,
- * as in etcd. Watch streams are not tracked: the watch hub ends them itself, and they send too many messages for one
- * more wrapper.
+ * streams, so that their clients move to another member. Without a leader, only the calls that require one are
+ * affected, as in etcd. Watch streams are not tracked: the watch hub ends them itself, and they send too many messages
+ * for one more wrapper.
  *
  * <p>In etcd's order, this interceptor also validates the API version that a client announces.
  */
