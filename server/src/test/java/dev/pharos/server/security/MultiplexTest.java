@@ -199,7 +199,8 @@ class MultiplexTest {
 
     @Test
     void two_open_calls_with_one_id_end_the_stream() throws Exception {
-        send(carried(1, "Put", "key: 'a'"), carried(1, "Put", "key: 'b'"));
+        put("q/holder");
+        send(carried(1, "AwaitTurn", put("q/waiter")), carried(1, "Put", "key: 'b'"));
 
         assertThat(batches.end()).contains("two open calls have the same ID 1");
     }
