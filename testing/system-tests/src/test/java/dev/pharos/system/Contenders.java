@@ -42,10 +42,6 @@ final class Contenders implements AutoCloseable {
     /** Starts a client with the libraries of an earlier source tree. */
     void startFrom(Path tree, String name) throws IOException {
         String source = Files.readString(SOURCE).replace("package dev.pharos.system;", "");
-        // Two of the methods are missing in commits from before the API was frozen.
-        if (Files.notExists(tree.resolve("recipes/api"))) {
-            source = source.replace(".commitAndRelease(", ".commit(").replace(".increment()", ".incrementAndGet()");
-        }
         Path file = Files.writeString(directory.resolve(name + ".java"), source);
         String libraries = tree.resolve("target/distribution/lib") + "/*";
         start(
