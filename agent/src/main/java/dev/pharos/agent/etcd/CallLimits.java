@@ -1,7 +1,5 @@
 package dev.pharos.agent.etcd;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
-
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.pharos.agent.memory.AgentMemoryPlan;
@@ -30,7 +28,6 @@ import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
-import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -91,28 +88,12 @@ final class CallLimits implements ServerInterceptor {
             waitingCalls.close();
         });
         grpc.decoder().frameListener(new FrameCharger(grpc, frames, waitingCalls));
-        grpc.connection().addListener(new Http2ConnectionAdapter() {
-            /** gRPC would keep the stream of an ended call until the client closes it (RFC 9113, 8.1). */
-            @Override
-            public void onStreamHalfClosed(Http2Stream stream) {
-                if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
-                    loop.execute(() -> reset(connection, grpc, stream));
-                }
-            }
-        });
+
         UnreadBytesLimit.install(
                 connection,
                 rejectionMemory,
                 own::tenant,
                 bytes -> LOG.log(Level.DEBUG, "disconnected {0}, which does not read its responses", client));
-    }
-
-    private static void reset(Channel connection, GrpcHttp2ConnectionHandler grpc, Http2Stream stream) {
-        ChannelHandlerContext ctx = connection.pipeline().context(grpc);
-        if (ctx != null && stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
-            detach(grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise()));
-            ctx.flush();
-        }
     }
 
     private static void abort(@Nullable Channel connection) {

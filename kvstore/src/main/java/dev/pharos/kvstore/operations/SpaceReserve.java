@@ -1,18 +1,13 @@
 package dev.pharos.kvstore.operations;
 
-import static java.util.Objects.requireNonNull;
-
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.SpaceUsage.Space;
+import dev.pharos.runtime.process.LogThrottle;
 import dev.pharos.wire.error.EtcdError;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -36,11 +31,11 @@ final class SpaceReserve {
     /** The time constant with which a writer's sum decays. Older writes can be compacted. */
     private static final Duration DECAY_TIME = Duration.ofHours(1);
 
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_WRITERS = 10_000;
 
     private final Space space;
     private final LongSupplier nanoClock;
+    private final LogThrottle logThrottle = new LogThrottle();
     private final Cache<WriterId, DecayingSum> writers;
 
     /** The bytes of each rejected writer. It stays rejected, or it would fill the store as its sum decays. */
@@ -48,9 +43,6 @@ final class SpaceReserve {
             .maximumSize(MAX_WRITERS)
             .executor(Runnable::run)
             .build();
-
-    @GuardedBy("this")
-    private long nextLogNanos;
 
     /** How much the store has grown recently. */
     @GuardedBy("this")
@@ -72,8 +64,7 @@ final class SpaceReserve {
     SpaceReserve(Space space, LongSupplier nanoClock) {
         this.space = space;
         this.nanoClock = nanoClock;
-        this.nextLogNanos = nanoClock.getAsLong();
-        this.growth = new DecayingSum(0, nextLogNanos);
+        this.growth = new DecayingSum(0, nanoClock.getAsLong());
         this.writers = Caffeine.newBuilder()
                 .ticker(nanoClock::getAsLong)
                 .expireAfterWrite(DECAY_TIME.multipliedBy(8))
@@ -99,22 +90,21 @@ final class SpaceReserve {
         if (usedBytes < RELEASED_BELOW * quotaBytes) {
             rejected.invalidateAll();
         }
-        Map<WriterId, Double> limits = source.isWholeTenant()
-                ? Map.of(source, RESERVED_ABOVE)
-                : Map.of(source, RESERVED_ABOVE, source.wholeTenant(), ALL_PREFIXES_ABOVE);
-        Map<WriterId, DecayingSum> sums = new HashMap<>();
-        limits.keySet()
-                .forEach(writer -> sums.put(
-                        writer,
-                        writers.get(writer, first -> new DecayingSum(0, now)).plus(bytes, now)));
-        if (hasLeases || source.isWholeTenant() || writers.estimatedSize() > limits.size()) {
-            for (Map.Entry<WriterId, Double> limit : limits.entrySet()) {
-                if (usedBytes + bytes > limit.getValue() * quotaBytes) {
-                    check(limit.getKey(), requireNonNull(sums.get(limit.getKey())), usedBytes + bytes, quotaBytes);
-                }
-            }
+        DecayingSum own = sumOf(source, now).plus(bytes, now);
+        DecayingSum ofTenant = sumOf(source.wholeTenant(), now).plus(bytes, now);
+        boolean hasOthers = hasLeases || source.isWholeTenant() || writers.estimatedSize() > 2;
+        if (hasOthers && usedBytes + bytes > RESERVED_ABOVE * quotaBytes) {
+            check(source, own, usedBytes + bytes, quotaBytes);
         }
-        writers.putAll(sums);
+        if (hasOthers && usedBytes + bytes > ALL_PREFIXES_ABOVE * quotaBytes) {
+            check(source.wholeTenant(), ofTenant, usedBytes + bytes, quotaBytes);
+        }
+        writers.put(source, own);
+        writers.put(source.wholeTenant(), ofTenant);
+    }
+
+    private DecayingSum sumOf(WriterId writer, long nowNanos) {
+        return writers.get(writer, first -> new DecayingSum(0, nowNanos));
     }
 
     @GuardedBy("this")
@@ -122,7 +112,7 @@ final class SpaceReserve {
         // Compacted writes do not count, so a store that is not growing rejects no writer.
         double added = Math.min(written.bytes(), growth.bytes() + after - lastUsedBytes);
         if (added > 2 * (quotaBytes - after)) {
-            rejected.put(writer, Math.max((long) added, Objects.requireNonNullElse(rejected.getIfPresent(writer), 0L)));
+            rejected.asMap().merge(writer, (long) added, Math::max);
         }
         Long cause = rejected.getIfPresent(writer);
         if (cause == null) {
@@ -132,8 +122,7 @@ final class SpaceReserve {
                 + "% full, and the remaining space is reserved for other clients: "
                 + writer + " has recently written at least " + (cause >> 10)
                 + " KiB. Stop that client, then delete keys and compact the history, or increase " + space.setting;
-        if (written.atNanos() - nextLogNanos >= 0) {
-            nextLogNanos = written.atNanos() + LOG_INTERVAL_NANOS;
+        if (logThrottle.eventsToLog() > 0) {
             LOG.log(System.Logger.Level.WARNING, "rejecting writes: " + reason);
         }
         throw new RequestRejectedException(EtcdError.NO_SPACE, reason);

@@ -1,6 +1,5 @@
 package dev.pharos.kvstore.quota;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.formats.internal.Quota.Limit;
 import dev.pharos.formats.internal.Quota.Subject;
@@ -17,6 +16,7 @@ import dev.pharos.kvstore.mvcc.RangeScan;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.proposal.Proposer.RequestIdGenerator;
 import dev.pharos.kvstore.quota.QuotaAccount.Demand;
+import dev.pharos.runtime.process.LogThrottle;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -45,17 +44,14 @@ import java.util.function.Supplier;
 public final class TenantQuotas implements ChangeBatchListener {
     private static final System.Logger LOG = System.getLogger(TenantQuotas.class.getName());
     private static final KeyRange QUOTA_KEYS = KeyRange.prefix(Quota.KEYS);
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** After counting the leases of prefixes, the next count waits this many times as long as the count took. */
     private static final int PAUSE_FACTOR = 100;
 
     private final Supplier<ReplicatedState> state;
     private final LongSupplier nanoClock;
+    private final LogThrottle logThrottle = new LogThrottle();
     private volatile Accounts accounts = new Accounts(Map.of(), new PrefixMap<>());
-
-    @GuardedBy("this")
-    private long nextLogNanos;
 
     /** Owned by the thread that calls {@link #recount}. */
     private long nextCountNanos;
@@ -72,8 +68,7 @@ public final class TenantQuotas implements ChangeBatchListener {
     public TenantQuotas(Supplier<ReplicatedState> state, LongSupplier nanoClock) {
         this.state = state;
         this.nanoClock = nanoClock;
-        this.nextLogNanos = nanoClock.getAsLong();
-        this.nextCountNanos = nextLogNanos;
+        this.nextCountNanos = nanoClock.getAsLong();
         reload();
     }
 
@@ -219,8 +214,7 @@ public final class TenantQuotas implements ChangeBatchListener {
             Optional<Limit> excess = demand.getKey().findExcess(demand.getValue(), now, nowNanos);
             if (excess.isPresent()) {
                 Quota quota = demand.getKey().quota();
-                if (nowNanos - nextLogNanos >= 0) {
-                    nextLogNanos = nowNanos + LOG_INTERVAL_NANOS;
+                if (logThrottle.eventsToLog() > 0) {
                     LOG.log(System.Logger.Level.WARNING, "rejecting writes: " + quota.describeExcess(excess.get()));
                 }
                 throw quota.exceeded(excess.get());

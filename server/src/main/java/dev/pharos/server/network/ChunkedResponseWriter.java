@@ -3,17 +3,22 @@ package dev.pharos.server.network;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
-import dev.pharos.server.observation.log.LogThrottle;
+import com.google.common.io.Closeables;
+import dev.pharos.runtime.process.LogThrottle;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.internal.FairBudget.Account;
+import io.grpc.Drainable;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Error;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -33,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * HTTP/2 stream without gRPC. Owned by the event loop of the connection; a worker reads the chunks.
  */
 final class ChunkedResponseWriter {
+    /** Larger than what gRPC buffers in a ready stream, so that {@code onReady} shows when a chunk was sent. */
+    static final int CHUNK_BYTES = 256 * 1024;
+
     private static final System.Logger LOG = System.getLogger(ChunkedResponseWriter.class.getName());
     private static final LogThrottle THROTTLE = new LogThrottle();
 
@@ -44,10 +52,12 @@ final class ChunkedResponseWriter {
 
     private final ServerCall<?, InputStream> call;
     private final Http2Call http2;
-    private final ResponseChunkReader reader;
+    private final InputStream response;
+    private final int sizeBytes;
     private final Account memory;
     private final ResponseLimits limits;
     private final ExponentialBackoff backoff = new ExponentialBackoff(Duration.ofMillis(2), Duration.ofSeconds(1));
+    private int unsentBytes;
     private long progressNanos;
     private @Nullable Future<?> progressCheck;
     private @Nullable Runnable closeCall;
@@ -58,10 +68,12 @@ final class ChunkedResponseWriter {
     private boolean isEnded;
 
     ChunkedResponseWriter(
-            ServerCall<?, InputStream> call, Http2Call http2, ResponseChunkReader reader, ResponseLimits limits) {
+            ServerCall<?, InputStream> call, Http2Call http2, InputStream response, ResponseLimits limits) {
         this.call = call;
         this.http2 = http2;
-        this.reader = reader;
+        this.response = response;
+        this.sizeBytes = LimitedCall.length(response);
+        this.unsentBytes = Math.max(0, sizeBytes - CHUNK_BYTES);
         this.memory = http2.open(limits.responseMemory());
         this.limits = limits;
     }
@@ -80,7 +92,7 @@ final class ChunkedResponseWriter {
         onLoop(() -> {
             if (isEnded || call.isCancelled()) {
                 isEnded = true;
-                reader.close();
+                release();
                 return;
             }
             progressNanos = System.nanoTime();
@@ -98,14 +110,14 @@ final class ChunkedResponseWriter {
         if (isEnded) {
             return;
         }
-        if (!memory.tryCharge(Math.min(MAX_RESERVED_BYTES, 2L * reader.sizeBytes()))) {
+        if (!memory.tryCharge(Math.min(MAX_RESERVED_BYTES, 2L * sizeBytes))) {
             retry(this::awaitMemory);
             return;
         }
         isAdmitted = true;
         recordProgress();
         read(() -> {
-            call.sendMessage(reader.firstChunk());
+            call.sendMessage(new FirstChunk());
             onLoop(this::onFirstPassedOn);
         });
     }
@@ -158,16 +170,32 @@ final class ChunkedResponseWriter {
         if (!isFirstSent || isReading || isEnded) {
             return;
         }
-        if (reader.isAtEnd()) {
+        if (unsentBytes == 0) {
             if (closeCall != null) {
                 closeCall.run();
                 closeCall = null;
             }
         } else if (pendingChunks < MAX_PENDING_CHUNKS) {
+            int bytes = Math.min(CHUNK_BYTES, unsentBytes);
+            unsentBytes -= bytes;
             read(() -> {
-                ByteBuf chunk = reader.nextChunk(http2.ctx().alloc());
+                ByteBuf chunk = readChunk(bytes);
                 onLoop(() -> write(chunk));
             });
+        }
+    }
+
+    private ByteBuf readChunk(int bytes) throws IOException {
+        ByteBuf chunk = http2.ctx().alloc().directBuffer(bytes, bytes);
+        try {
+            while (chunk.isWritable()) {
+                if (chunk.writeBytes(response, chunk.writableBytes()) < 0) {
+                    throw new EOFException("the response is shorter than its length of " + sizeBytes + " bytes");
+                }
+            }
+            return chunk.retain();
+        } finally {
+            chunk.release();
         }
     }
 
@@ -218,8 +246,8 @@ final class ChunkedResponseWriter {
                                 + " the last call, from {4}, had {2} of {3} bytes unsent",
                         seconds,
                         times,
-                        reader.remainingBytes(),
-                        reader.sizeBytes(),
+                        unsentBytes,
+                        sizeBytes,
                         http2.ctx().channel().remoteAddress());
             }
             http2.fail(Http2Error.ENHANCE_YOUR_CALM, "the client read no response data for " + seconds + " s");
@@ -253,6 +281,27 @@ final class ChunkedResponseWriter {
 
     private void release() {
         memory.close();
-        reader.close();
+        Closeables.closeQuietly(response);
+    }
+
+    /** A message for gRPC that announces the length of the whole response and contains only the first chunk. */
+    // gRPC calls drainTo and never read.
+    @SuppressWarnings("InputStreamSlowMultibyteRead")
+    private final class FirstChunk extends InputStream implements KnownLength, Drainable {
+        @Override
+        public int available() {
+            return sizeBytes;
+        }
+
+        @Override
+        public int drainTo(OutputStream target) throws IOException {
+            target.write(response.readNBytes(Math.min(CHUNK_BYTES, sizeBytes)));
+            return sizeBytes;
+        }
+
+        @Override
+        public int read() {
+            throw new UnsupportedOperationException("use drainTo");
+        }
     }
 }

@@ -12,7 +12,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -26,9 +25,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.util.AsciiString;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -46,7 +43,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
 
     /**
      * gRPC's own error for compressed messages beyond the limit differs from that of Go servers. Therefore it accepts
-     * somewhat longer messages, and {@link GrpcRequestValidator} rejects them with the expected error.
+     * somewhat longer messages, and {@link LimitedCall} rejects them with the expected error.
      */
     private static final int EXTRA_MESSAGE_BYTES = 16 << 20;
 
@@ -77,10 +74,9 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
         limit(builder, options);
         InternalNettyServerBuilder.setStatsEnabled(builder, false);
         InternalNettyServerBuilder.setTracingEnabled(builder, false);
-        ResponseFlowControl flowControl = new ResponseFlowControl(grpc.responseLimits());
+
         for (ServerServiceDefinition service : grpc.services()) {
-            builder.addService(
-                    flowControl.of(GrpcRequestValidator.of(service, grpc, options.maxInboundMessageBytes())));
+            builder.addService(LimitedCall.limit(service, grpc, options.maxInboundMessageBytes(), false));
         }
         try {
             return new GrpcListener(builder.build().start(), http);
@@ -128,17 +124,6 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
 
     /** Rejects calls of unknown services and methods with the error messages of Go's gRPC server. Thread-safe. */
     private static final class UnknownMethodRegistry extends HandlerRegistry {
-        private static final MethodDescriptor.Marshaller<byte[]> EMPTY = new MethodDescriptor.Marshaller<>() {
-            @Override
-            public InputStream stream(byte[] value) {
-                return new ByteArrayInputStream(value);
-            }
-
-            @Override
-            public byte[] parse(InputStream stream) {
-                return new byte[0];
-            }
-        };
 
         private final Set<String> services;
 
@@ -151,15 +136,14 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
         @Override
         public ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
             Status rejection = rejectionOf(fullName);
-            MethodDescriptor<byte[], byte[]> method = MethodDescriptor.newBuilder(EMPTY, EMPTY)
+            var method = MethodDescriptor.newBuilder(LimitedCall.UNPARSED, LimitedCall.UNPARSED)
                     .setType(MethodDescriptor.MethodType.UNKNOWN)
                     .setFullMethodName(fullName)
                     .build();
-            ServerCallHandler<byte[], byte[]> handler = (call, headers) -> {
+            return ServerMethodDefinition.create(method, (call, headers) -> {
                 call.close(rejection, new Metadata());
                 return new ServerCall.Listener<>() {};
-            };
-            return ServerMethodDefinition.create(method, handler);
+            });
         }
 
         private Status rejectionOf(String fullName) {
@@ -207,8 +191,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
                     options.budget().memory(),
                     ConnectionActivity.of(connection)::tenant,
                     options.budget().onRejection());
-            InboundMessageLimiter.installIn(grpc, options);
-            GrpcRequestFilter.installIn(grpc, limits.rejectionMemory());
+            grpc.decoder().frameListener(new GrpcRequestFilter(connection, grpc, options, limits.rejectionMemory()));
             return new FairReadHandler(plaintext.newHandler(grpc), System::nanoTime);
         }
 

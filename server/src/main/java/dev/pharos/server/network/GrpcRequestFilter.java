@@ -2,33 +2,42 @@ package dev.pharos.server.network;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import dev.pharos.runtime.budget.RequestFrameMeter;
+import dev.pharos.server.network.limits.ReceiveAccount;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.GrpcRejection;
 import dev.pharos.wire.internal.Tenant;
 import io.grpc.Status;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2FrameListener;
-import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects HTTP/2 requests that aren't gRPC, with the same status, code and message as Go's gRPC server; gRPC Java would
- * send a body and other codes. Also limits the calls that have ended, but whose streams are still open. Owned by the
- * event loop of the connection.
+ * Checks the frames of a connection before gRPC sees them. Owned by the event loop of the connection.
+ *
+ * <p>Requests that aren't gRPC, and messages that announce an excessive length, are rejected at once, with the same
+ * status, code and message as in Go's gRPC server. Each frame counts against a budget until gRPC has passed its message
+ * to the service, and so does each rejected call until its stream is closed.
  */
-final class GrpcRequestFilter extends Http2FrameListenerDecorator {
+final class GrpcRequestFilter extends RequestFrameMeter {
     private static final AsciiString GRPC = AsciiString.of("application/grpc");
 
     /** gRPC's implementation of headers finds only names of this type. */
@@ -41,58 +50,43 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
     static final int CALL_BYTES = 4096;
 
     private final GrpcHttp2ConnectionHandler grpc;
-    private final FairBudget endedCalls;
+    private final int maxMessageBytes;
+    private final ReceiveAccount frames;
+    private final Account rejectedCalls;
 
-    /** The account of a stream that no tenant is charged for. */
-    private final Http2Connection.PropertyKey accountKey;
+    /** Marks the streams that count as rejected calls. */
+    private final Http2Connection.PropertyKey rejectedKey;
 
-    private @Nullable ChannelHandlerContext context;
-    private @Nullable Account ended;
+    private long heldBytes;
+    private long reportedBytes;
+    private boolean isReportScheduled;
+    private boolean isRejecting;
 
-    private GrpcRequestFilter(Http2FrameListener next, GrpcHttp2ConnectionHandler grpc, FairBudget endedCalls) {
-        super(next);
+    GrpcRequestFilter(
+            Channel connection, GrpcHttp2ConnectionHandler grpc, ListenOptions options, FairBudget rejectionMemory) {
+        super(grpc);
         this.grpc = grpc;
-        this.endedCalls = endedCalls;
-        this.accountKey = grpc.connection().newKey();
+        this.maxMessageBytes = options.maxInboundMessageBytes();
+        this.frames = options.budget()
+                .open(
+                        connection,
+                        () -> Optional.ofNullable(connection.pipeline().context(grpc))
+                                .ifPresent(this::rejectIncomplete));
+        this.rejectedCalls = rejectionMemory.open(Tenant.of(connection.remoteAddress()), connection);
+        this.rejectedKey = grpc.connection().newKey();
         grpc.connection().addListener(new Http2ConnectionAdapter() {
-            /**
-             * gRPC would keep the stream until the client closes it (RFC 9113, 8.1), and with it the parsed
-             * request of an admitted call.
-             */
-            @Override
-            public void onStreamHalfClosed(Http2Stream stream) {
-                ChannelHandlerContext ctx = context;
-                if (ctx != null
-                        && stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL
-                        && (!(stream.getProperty(accountKey) instanceof Account account) || account.isOverdrawn())) {
-                    ctx.executor().execute(() -> {
-                        detach(grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise()));
-                        ctx.flush();
-                    });
-                }
-            }
-
             @Override
             public void onStreamClosed(Http2Stream stream) {
-                if (stream.removeProperty(accountKey) instanceof Account account) {
-                    account.release(CALL_BYTES);
+                if (stream.removeProperty(rejectedKey) != null) {
+                    rejectedCalls.release(CALL_BYTES);
                 }
             }
         });
     }
 
-    /** @param endedCalls the memory for calls that have ended */
-    static void installIn(GrpcHttp2ConnectionHandler grpc, FairBudget endedCalls) {
-        grpc.decoder().frameListener(new GrpcRequestFilter(grpc.decoder().frameListener(), grpc, endedCalls));
-    }
-
-    private void charge(ChannelHandlerContext ctx, Http2Stream stream) {
-        if (ended == null) {
-            ended = endedCalls.open(Tenant.of(ctx.channel().remoteAddress()), ctx.channel());
-        }
-        if (stream.setProperty(accountKey, ended) == null) {
-            ended.charge(CALL_BYTES);
-        }
+    @Override
+    protected boolean mayStayHalfOpen(Http2Stream stream) {
+        return stream.getProperty(rejectedKey) != null && !rejectedCalls.isOverdrawn();
     }
 
     /** Netty's decoder passes all headers to this overload. */
@@ -110,13 +104,14 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
         if (!accept(ctx, streamId, headers, endOfStream)) {
             return;
         }
-        context = ctx;
+
         Http2Call call = new Http2Call(grpc, ctx, streamId);
         call.runAsCurrent(() ->
                 super.onHeadersRead(ctx, streamId, headers, streamDependency, weight, exclusive, padding, endOfStream));
         Http2Stream stream = grpc.connection().stream(streamId);
         if (!call.isAdmitted() && headers.method() != null && stream != null) {
-            charge(ctx, stream);
+            stream.setProperty(rejectedKey, true);
+            rejectedCalls.charge(CALL_BYTES);
         }
     }
 
@@ -133,7 +128,7 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
         return false;
     }
 
-    /** Headers without a method are trailers or malformed, and the next listeners reset their stream. */
+    /** Headers without a method are trailers or malformed, and their stream is reset later. */
     private @Nullable Http2Headers rejectionOf(ChannelHandlerContext ctx, Http2Headers headers) {
         CharSequence method = headers.method();
         if (method == null) {
@@ -148,7 +143,7 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
             String message = "Received a HEADERS frame with :method " + quoted(method) + " which should be POST";
             return responseHeaders(METHOD_NOT_ALLOWED, Status.Code.INTERNAL, message);
         }
-        if (!ctx.channel().isWritable() && ended != null && ended.isOverdrawn()) {
+        if (!ctx.channel().isWritable() && rejectedCalls.isOverdrawn()) {
             Status busy = EtcdError.TOO_MANY_REQUESTS.toStatus();
             return responseHeaders(200, busy.getCode(), String.valueOf(busy.getDescription()));
         }
@@ -169,13 +164,98 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
                         || lowerCase.charAt(GRPC.length()) == ';');
     }
 
+    @Override
+    public int onDataRead(ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endOfStream)
+            throws Http2Exception {
+        int consumed = super.onDataRead(ctx, streamId, data, padding, endOfStream);
+        report();
+        return consumed;
+    }
+
+    @Override
+    protected boolean admit(ChannelHandlerContext ctx, Http2Stream stream, long bytes, long messageLength)
+            throws Http2Exception {
+        if (messageLength > maxMessageBytes) {
+            reject(ctx, stream, GrpcRejection.messageTooLarge(messageLength, maxMessageBytes));
+            return false;
+        }
+        heldBytes += bytes;
+        return true;
+    }
+
+    @Override
+    protected void release(ChannelHandlerContext ctx, long bytes) {
+        heldBytes -= bytes;
+        reportLater(ctx);
+    }
+
+    /** A report may reject calls, which must not happen while gRPC reads one of them. */
+    private void reportLater(ChannelHandlerContext ctx) {
+        if (reportedBytes > 0 && !isReportScheduled && !ctx.executor().isShuttingDown()) {
+            isReportScheduled = true;
+            ctx.executor().execute(() -> {
+                isReportScheduled = false;
+                report();
+            });
+        }
+    }
+
+    private void report() {
+        if (isRejecting || (heldBytes == 0 && reportedBytes == 0)) {
+            return;
+        }
+
+        reportedBytes = heldBytes;
+        frames.setHeldBytes(heldBytes);
+    }
+
+    /** Spares the smallest streams, which may be those of other users of a proxy. */
+    private void rejectIncomplete(ChannelHandlerContext ctx) {
+        isRejecting = true;
+        try {
+            List<Http2Stream> streams = new ArrayList<>();
+            grpc.connection().forEachActiveStream(streams::add);
+            streams.sort(Comparator.comparingLong(this::bytesOf));
+            long sparedBytes = heldBytes / 8;
+            for (Http2Stream stream : streams) {
+                long bytes = bytesOf(stream);
+                sparedBytes -= bytes;
+                if (sparedBytes < 0 && bytes > 0) {
+                    reject(ctx, stream, EtcdError.TOO_MANY_REQUESTS.toStatus());
+                }
+            }
+            ctx.flush();
+        } catch (Http2Exception broken) {
+            ctx.fireExceptionCaught(broken);
+        } finally {
+            isRejecting = false;
+        }
+        frames.setHeldBytes(0);
+        reportLater(ctx);
+    }
+
+    /** Rejects a call. The service sees a cancelled call, and the rest of the request is ignored. */
+    private void reject(ChannelHandlerContext ctx, Http2Stream stream, Status status) throws Http2Exception {
+        discard(stream);
+        super.onRstStreamRead(ctx, stream.id(), Http2Error.CANCEL.code());
+        // gRPC may have ended the call already. A second end would close the connection, with all other calls.
+        if (stream.state().localSideOpen()) {
+            String message = String.valueOf(status.getDescription());
+            Http2Headers end = stream.isHeadersSent()
+                    ? trailers(status.getCode(), message)
+                    : responseHeaders(200, status.getCode(), message);
+            detach(grpc.encoder().writeHeaders(ctx, stream.id(), end, 0, true, ctx.newPromise()));
+        }
+        detach(grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise()));
+    }
+
     /** The headers of a response that consists only of headers. */
-    static Http2Headers responseHeaders(int status, Status.Code code, String message) {
+    private static Http2Headers responseHeaders(int status, Status.Code code, String message) {
         return trailers(code, message).status(Integer.toString(status)).set(CONTENT_TYPE, GRPC);
     }
 
     /** The trailers of a response that has started. */
-    static Http2Headers trailers(Status.Code code, String message) {
+    private static Http2Headers trailers(Status.Code code, String message) {
         return new DefaultHttp2Headers()
                 .set("grpc-status", Integer.toString(code.value()))
                 .set("grpc-message", percentEncoded(message));

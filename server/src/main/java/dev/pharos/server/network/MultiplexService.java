@@ -47,7 +47,7 @@ public final class MultiplexService {
         this.services = services;
         // A request is shorter than its batch, whose length the listener has checked.
         services.services().stream()
-                .flatMap(service -> GrpcRequestValidator.of(service, services, Integer.MAX_VALUE).getMethods().stream())
+                .flatMap(service -> LimitedCall.limit(service, services, Integer.MAX_VALUE, true).getMethods().stream())
                 .filter(method -> Rpc.of(method.getMethodDescriptor()).has(Rpc.Trait.MULTIPLEXED))
                 .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
     }

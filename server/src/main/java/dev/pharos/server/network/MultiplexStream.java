@@ -3,6 +3,7 @@ package dev.pharos.server.network;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.common.io.ByteStreams;
+import com.google.common.io.Closeables;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -330,7 +331,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
 
         @GuardedBy("this")
         private void readPart(InputStream response) {
-            int bytes = ResponseFlowControl.length(response);
+            int bytes = LimitedCall.length(response);
             byte[] part = new byte[Math.min(bytes, Multiplexing.BATCH_BYTES)];
             try {
                 ByteStreams.readFully(response, part);
@@ -359,15 +360,8 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
 
         @GuardedBy("this")
         private void discardUnsent() {
-            InputStream response = unsent;
+            Closeables.closeQuietly(unsent);
             unsent = null;
-            try {
-                if (response != null) {
-                    response.close();
-                }
-            } catch (IOException broken) {
-                throw new UncheckedIOException(broken);
-            }
         }
 
         /**
@@ -377,7 +371,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         @Override
         public synchronized void sendMessage(A message) {
             InputStream response = method.streamResponse(message);
-            int bytes = ResponseFlowControl.length(response);
+            int bytes = LimitedCall.length(response);
             boolean isShort = bytes <= Multiplexing.BATCH_BYTES;
             boolean isRange = Rpc.RANGE.is(method);
             unsent = response;

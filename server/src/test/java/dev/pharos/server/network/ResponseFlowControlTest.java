@@ -105,8 +105,8 @@ class ResponseFlowControlTest {
                 0,
                 1,
                 1000,
-                ResponseChunkReader.CHUNK_BYTES - 20,
-                ResponseChunkReader.CHUNK_BYTES,
+                ChunkedResponseWriter.CHUNK_BYTES - 20,
+                ChunkedResponseWriter.CHUNK_BYTES,
                 600_000,
                 LONG_RESPONSE);
         List<Future<RangeResponse>> responses = new ArrayList<>();

@@ -1,5 +1,7 @@
 package dev.pharos.runtime.budget;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.netty.buffer.ByteBuf;
@@ -49,6 +51,22 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
         this.connection = grpc.connection();
         this.key = connection.newKey();
         connection.addListener(new Http2ConnectionAdapter() {
+            /** gRPC would keep an ended call, with its parsed request, until the client closes it (RFC 9113, 8.1). */
+            @Override
+            public void onStreamHalfClosed(Http2Stream stream) {
+                if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL
+                        && stream.getProperty(key) instanceof Requests requests
+                        && !mayStayHalfOpen(stream)) {
+                    ChannelHandlerContext ctx = requests.ctx;
+                    ctx.executor().execute(() -> {
+                        if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+                            detach(grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise()));
+                            ctx.flush();
+                        }
+                    });
+                }
+            }
+
             @Override
             public void onStreamClosed(Http2Stream stream) {
                 discard(stream);
@@ -65,6 +83,11 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
             throws Http2Exception;
 
     protected abstract void release(ChannelHandlerContext ctx, long bytes);
+
+    /** Returns whether the client may take its time to close the stream of a call that has ended. */
+    protected boolean mayStayHalfOpen(Http2Stream stream) {
+        return false;
+    }
 
     protected final long bytesOf(Http2Stream stream) {
         return stream.getProperty(key) instanceof Requests requests ? requests.heldBytes() : 0;
@@ -107,11 +130,14 @@ public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
             throws Http2Exception {
         Http2Stream stream = connection.stream(streamId);
         Requests requests = stream.getProperty(key);
+        int droppedBytes = data.readableBytes() + padding;
+        if (requests == null || (!data.isReadable() && !endOfStream)) {
+            return droppedBytes;
+        }
         // The frame itself would keep the whole buffer alive into which it was read.
         byte[] copy = ByteBufUtil.getBytes(data);
-        boolean isIgnored = copy.length == 0 && !endOfStream;
-        if (requests == null || isIgnored || (copy.length > 0 && !requests.tryHold(stream, copy))) {
-            return data.readableBytes() + padding;
+        if (copy.length > 0 && !requests.tryHold(stream, copy)) {
+            return droppedBytes;
         }
         super.onDataRead(ctx, streamId, Unpooled.wrappedBuffer(copy), 0, endOfStream);
         if (endOfStream) {

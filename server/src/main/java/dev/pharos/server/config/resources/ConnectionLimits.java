@@ -1,8 +1,8 @@
 package dev.pharos.server.config.resources;
 
+import dev.pharos.runtime.process.LogThrottle;
 import dev.pharos.server.network.ConnectionLimit;
 import dev.pharos.server.network.ConnectionLimit.WhenFull;
-import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.ConnectionMetrics;
 import dev.pharos.server.observation.metrics.ConnectionMetrics.ConnectionCounts;

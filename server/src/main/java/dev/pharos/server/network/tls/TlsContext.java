@@ -1,11 +1,11 @@
 package dev.pharos.server.network.tls;
 
 import dev.pharos.runtime.budget.ConnectionCloser;
+import dev.pharos.runtime.process.LogThrottle;
 import dev.pharos.server.config.SecurityOptions.TlsClientAuth;
 import dev.pharos.server.config.SecurityOptions.TlsFiles;
 import dev.pharos.server.config.SecurityOptions.TlsPolicy;
 import dev.pharos.server.config.SecuritySetupException;
-import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import dev.pharos.wire.internal.tls.ReloadingFiles;

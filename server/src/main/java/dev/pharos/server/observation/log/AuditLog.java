@@ -3,6 +3,7 @@ package dev.pharos.server.observation.log;
 import com.google.common.base.Ascii;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.runtime.budget.TokenBucket;
+import dev.pharos.runtime.process.LogThrottle;
 import dev.pharos.server.observation.log.LogOptions.LogRotation;
 import java.io.IOException;
 import java.nio.file.Path;

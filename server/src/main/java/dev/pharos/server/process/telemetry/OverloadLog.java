@@ -1,6 +1,6 @@
 package dev.pharos.server.process.telemetry;
 
-import dev.pharos.server.observation.log.LogThrottle;
+import dev.pharos.runtime.process.LogThrottle;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.Counter;
 import dev.pharos.server.observation.metrics.GrpcMetrics.SlowCall;

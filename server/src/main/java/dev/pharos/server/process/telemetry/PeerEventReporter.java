@@ -1,10 +1,10 @@
 package dev.pharos.server.process.telemetry;
 
 import dev.pharos.kvstore.operations.ClusterLimits;
+import dev.pharos.runtime.process.LogThrottle;
 import dev.pharos.server.cluster.peer.connection.PeerListener;
 import dev.pharos.server.cluster.peer.connection.PeerUrl;
 import dev.pharos.server.cluster.peer.connection.StreamType;
-import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.NetworkMetrics;
 import dev.pharos.server.observation.metrics.NetworkMetrics.SnapshotTransfers;

@@ -1,4 +1,4 @@
-package dev.pharos.server.observation.log;
+package dev.pharos.runtime.process;
 
 import java.util.concurrent.TimeUnit;
 

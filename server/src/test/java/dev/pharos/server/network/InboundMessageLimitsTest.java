@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Sends messages in pieces that no client library would produce. */
 @Timeout(60)
-final class InboundMessageLimiterTest {
+final class InboundMessageLimitsTest {
     private static final int BUDGET_BYTES = 3 << 20;
     private static final int RST_STREAM = 3;
 
