@@ -7,7 +7,7 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.runtime.budget.TokenBucket;
 import dev.pharos.wire.error.EtcdError;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -103,12 +103,16 @@ final class HistoryThrottle {
 
     /** Lets the counts age, and returns the writer with the highest. Call it about once a second. */
     synchronized Optional<Heaviest> tick(long nowNanos) {
-        writers.asMap().values().forEach(pace -> pace.recentBytes *= DECAY);
-        slowedWriters = writers.asMap().values().stream()
-                .filter(pace -> pace.time.available(nowNanos) < 0)
-                .count();
-        return writers.asMap().entrySet().stream()
-                .map(each -> new Heaviest(each.getKey(), each.getValue().recentBytes))
-                .max(Comparator.comparingDouble(Heaviest::bytes));
+        Heaviest heaviest = null;
+        slowedWriters = 0;
+        for (Map.Entry<WriterId, Pace> writer : writers.asMap().entrySet()) {
+            Pace pace = writer.getValue();
+            pace.recentBytes *= DECAY;
+            slowedWriters += pace.time.available(nowNanos) < 0 ? 1 : 0;
+            if (heaviest == null || pace.recentBytes > heaviest.bytes()) {
+                heaviest = new Heaviest(writer.getKey(), pace.recentBytes);
+            }
+        }
+        return Optional.ofNullable(heaviest);
     }
 }

@@ -231,16 +231,13 @@ public final class KvOperations {
         } catch (RequestRejectedException invalid) {
             throw spaceErrorOr(invalid, InternalRaftRequest.newBuilder().setTxn(request));
         }
-        if (operations <= MAX_OPERATIONS_ON_EVENT_LOOP && isQuick(checkCost(request))) {
-            return executeTxn(principal, request, reservation, Runnable::run);
+        ApplyCost cost = operations <= MAX_OPERATIONS_ON_EVENT_LOOP ? checkCost(request) : null;
+        if (cost != null && isQuick(cost)) {
+            return executeTxn(principal, request, cost, reservation, Runnable::run);
         }
         Executor worker = workers.of(principal.tenant());
         return CompletableFuture.supplyAsync(
-                        () -> {
-                            checkCost(request);
-                            return executeTxn(principal, request, reservation, worker);
-                        },
-                        worker)
+                        () -> executeTxn(principal, request, checkCost(request), reservation, worker), worker)
                 .thenCompose(response -> response);
     }
 
@@ -261,7 +258,7 @@ public final class KvOperations {
 
     /** @param reader runs a read-only transaction once the state is fresh enough */
     private CompletionStage<TxnResponse> executeTxn(
-            Principal principal, TxnRequest request, MemoryReservation reservation, Executor reader) {
+            Principal principal, TxnRequest request, ApplyCost cost, MemoryReservation reservation, Executor reader) {
         InternalRaftRequest.Builder command = InternalRaftRequest.newBuilder().setTxn(request);
         try {
             TxnValidator.validateKeys(request);
@@ -277,7 +274,7 @@ public final class KvOperations {
         return withMemory(
                 reservation,
                 ReadCost.bytes(request, metered(member.store().view())),
-                () -> gate.propose(principal, command, TxnResponse.class));
+                () -> gate.propose(principal, command, () -> cost, result -> result.response(TxnResponse.class)));
     }
 
     private CompletionStage<TxnResponse> read(TxnRequest request, MemoryReservation reservation) {

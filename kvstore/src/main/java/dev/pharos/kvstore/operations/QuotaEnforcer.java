@@ -1,19 +1,16 @@
 package dev.pharos.kvstore.operations;
 
-import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.operations.SpaceUsage.Space;
+import dev.pharos.kvstore.quota.RequestedChanges;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
-import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
-import dev.pharos.wire.proto.etcdserverpb.RequestOp;
-import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.pharospb.HistoryUse;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -148,16 +145,15 @@ public final class QuotaEnforcer {
     }
 
     /** Continues with a write after the delay, if any, that the history requires of its writer. */
-    <T> CompletionStage<T> throttle(
-            Tenant tenant, InternalRaftRequestOrBuilder command, Supplier<CompletionStage<T>> write) {
-        long bytes = sumOfPuts(command, this::storeBytes);
+    <T> CompletionStage<T> throttle(Tenant tenant, RequestedChanges changes, Supplier<CompletionStage<T>> write) {
+        long bytes = changes.sumOfPuts(this::storeBytes);
         if (bytes == 0) {
             return write.get();
         }
-        Supplier<WriterId> writer = () -> WriterId.of(tenant, firstPutKey(command));
+        Supplier<WriterId> writer = () -> WriterId.of(tenant, changes.firstPutKey());
         long delayNanos = Math.max(
                 delayNanos(store, ofStore().plusHistory(proposedBytes.sum()), writer, () -> bytes),
-                delayNanos(memory, ofMemory(), writer, () -> sumOfPuts(command, this::heapBytes)));
+                delayNanos(memory, ofMemory(), writer, () -> changes.sumOfPuts(this::heapBytes)));
         if (delayNanos > 0) {
             member.listener().writeDelayed();
         }
@@ -186,9 +182,8 @@ public final class QuotaEnforcer {
     }
 
     /** Proposes a command if there is room for it. A command that does not fit raises the alarm. */
-    <T> CompletionStage<T> admit(
-            Tenant tenant, InternalRaftRequestOrBuilder command, Supplier<CompletionStage<T>> proposal) {
-        long cost = cost(command, this::storeBytes);
+    <T> CompletionStage<T> admit(Tenant tenant, RequestedChanges changes, Supplier<CompletionStage<T>> proposal) {
+        long cost = cost(changes, this::storeBytes);
         if (cost == 0) {
             return proposal.get();
         }
@@ -196,10 +191,10 @@ public final class QuotaEnforcer {
         if (isBlockedByAlarm()) {
             throw new RequestRejectedException(EtcdError.NO_SPACE);
         }
-        Supplier<WriterId> writer = () -> WriterId.of(tenant, firstPutKey(command));
+        Supplier<WriterId> writer = () -> WriterId.of(tenant, changes.firstPutKey());
         chargeReserve(store, writer, () -> cost);
         // A lease keeps a second copy of each of its keys.
-        chargeReserve(memory, writer, () -> cost(command, put -> heapBytes(put) * (put.getLease() == 0 ? 1 : 2)));
+        chargeReserve(memory, writer, () -> cost(changes, put -> heapBytes(put) * (put.getLease() == 0 ? 1 : 2)));
         return fits(cost) ? proposal.get() : check(cost).thenCompose(enough -> proposal.get());
     }
 
@@ -220,8 +215,8 @@ public final class QuotaEnforcer {
     }
 
     /** Returns whether a command does not fit, regardless of alarms. */
-    boolean isFullFor(InternalRaftRequestOrBuilder command) {
-        long cost = cost(command, this::storeBytes);
+    boolean isFullFor(RequestedChanges changes) {
+        long cost = cost(changes, this::storeBytes);
         return cost > 0 && !fits(cost);
     }
 
@@ -333,46 +328,12 @@ public final class QuotaEnforcer {
                 + value;
     }
 
-    private static long cost(InternalRaftRequestOrBuilder command, ToLongFunction<PutRequest> ofPut) {
-        return command.hasLeaseGrant() ? LEASE_BYTES : sumOfPuts(command, ofPut);
+    private static long cost(RequestedChanges changes, ToLongFunction<PutRequest> ofPut) {
+        return changes.grantsLease() ? LEASE_BYTES : changes.sumOfPuts(ofPut);
     }
 
     private long heapBytes(PutRequest request) {
         boolean exists = member.store().view().count(KeyRange.single(Bytes.fromByteString(request.getKey()))) > 0;
         return exists ? 0 : MvccStore.indexBytesOf(request.getKey().size());
-    }
-
-    private static long sumOfPuts(InternalRaftRequestOrBuilder command, ToLongFunction<PutRequest> cost) {
-        return command.hasPut() ? cost.applyAsLong(command.getPut()) : sumOfPuts(command.getTxn(), cost);
-    }
-
-    /** Returns the sum for the more expensive branch. */
-    private static long sumOfPuts(TxnRequest request, ToLongFunction<PutRequest> cost) {
-        return Math.max(sumOfPuts(request.getSuccessList(), cost), sumOfPuts(request.getFailureList(), cost));
-    }
-
-    private static long sumOfPuts(List<RequestOp> operations, ToLongFunction<PutRequest> cost) {
-        long sum = 0;
-        for (RequestOp operation : operations) {
-            if (operation.hasRequestPut()) {
-                sum += cost.applyAsLong(operation.getRequestPut());
-            } else if (operation.hasRequestTxn()) {
-                sum += sumOfPuts(operation.getRequestTxn(), cost);
-            }
-        }
-        return sum;
-    }
-
-    /** Returns an empty key if the command has no puts outside of nested transactions. */
-    private static ByteString firstPutKey(InternalRaftRequestOrBuilder command) {
-        if (command.hasPut()) {
-            return command.getPut().getKey();
-        }
-        TxnRequest request = command.getTxn();
-        return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
-                .filter(RequestOp::hasRequestPut)
-                .map(operation -> operation.getRequestPut().getKey())
-                .findFirst()
-                .orElse(ByteString.EMPTY);
     }
 }

@@ -101,6 +101,15 @@ public final class WriteGate {
     /** Proposes a command of the v3 API, and converts its result to the response. */
     <T> CompletionStage<T> propose(
             Principal principal, InternalRaftRequest.Builder command, Function<AppliedResult, T> toResponse) {
+        return propose(principal, command, () -> member.checkCost(command), toResponse);
+    }
+
+    /** Proposes a command whose cost the caller may already know. */
+    <T> CompletionStage<T> propose(
+            Principal principal,
+            InternalRaftRequest.Builder command,
+            Supplier<ApplyCost> costCheck,
+            Function<AppliedResult, T> toResponse) {
         Supplier<CompletionStage<T>> proposal = () -> member.proposer()
                 .proposeAs(() -> principal.caller().identify(member.auth()), withLimits(command))
                 .thenApply(toResponse);
@@ -109,11 +118,11 @@ public final class WriteGate {
             RequestedChanges changes = RequestedChanges.of(command);
             CopyGuard.check(member, principal.caller(), command, changes);
             requireReceivable(changes.requestBytes());
-            ApplyCost cost = member.checkCost(command);
+            ApplyCost cost = costCheck.get();
             Tenant tenant = principal.tenant();
             Supplier<CompletionStage<T>> queued =
-                    () -> inTurn(tenant, cost, () -> space.admit(tenant, command, proposal));
-            return quotas.admit(tenant, changes, () -> space.throttle(tenant, command, queued));
+                    () -> inTurn(tenant, cost, () -> space.admit(tenant, changes, proposal));
+            return quotas.admit(tenant, changes, () -> space.throttle(tenant, changes, queued));
         });
     }
 
@@ -184,7 +193,7 @@ public final class WriteGate {
 
     /** Returns whether a command would be rejected because it does not fit into the store. */
     boolean isFullFor(InternalRaftRequestOrBuilder command) {
-        return space.isFullFor(command);
+        return space.isFullFor(RequestedChanges.of(command));
     }
 
     private <T> CompletionStage<T> record(

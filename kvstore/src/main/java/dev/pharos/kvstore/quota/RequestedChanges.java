@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.quota;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
@@ -7,6 +8,7 @@ import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +81,19 @@ public final class RequestedChanges implements Rpc.Footprint {
         return puts;
     }
 
+    public long sumOfPuts(ToLongFunction<PutRequest> cost) {
+        long sum = 0;
+        for (PutRequest put : puts) {
+            sum += cost.applyAsLong(put);
+        }
+        return sum;
+    }
+
+    /** Returns an empty key if there are no puts. */
+    public ByteString firstPutKey() {
+        return puts.isEmpty() ? ByteString.EMPTY : puts.get(0).getKey();
+    }
+
     public List<KeyRange> deletions() {
         return deletions;
     }
@@ -88,7 +103,7 @@ public final class RequestedChanges implements Rpc.Footprint {
         return isLimited;
     }
 
-    boolean grantsLease() {
+    public boolean grantsLease() {
         return grantsLease;
     }
 
