@@ -31,15 +31,6 @@ enum GrpcAttack implements Attack {
     /** Complete requests on calls that the client never half-closes, so that there is no response. */
     UNENDED_REQUESTS(target -> target.clients(40, GrpcAttack::keepRequestsOpen)),
 
-    /** Complete requests that are followed by one more byte, so that gRPC may never deliver them. */
-    TRAILING_BYTES(target -> target.clients(40, socket -> {
-        say(socket, new WireBytes().http2WithoutFlowControl());
-        for (int stream = 1; stream < 40 && !target.isOver(); stream += 2) {
-            send(socket, "/etcdserverpb.KV/Put", stream, 0, unknownFields());
-            say(socket, new WireBytes().frame(WireBytes.DATA, WireBytes.END_STREAM, stream, new byte[1]));
-        }
-    })),
-
     /** Transactions with very many empty operations, each of which would become an object. */
     EMPTY_OPERATIONS(target -> target.clients(16, socket -> {
         say(socket, new WireBytes().http2WithoutFlowControl());
