@@ -235,6 +235,7 @@ public final class KvOperations {
         if (cost != null && isQuick(cost)) {
             return executeTxn(principal, request, cost, reservation, Runnable::run);
         }
+        // The data may grow while the request waits for a worker, so the worker computes the cost again.
         Executor worker = workers.of(principal.tenant());
         return CompletableFuture.supplyAsync(
                         () -> executeTxn(principal, request, checkCost(request), reservation, worker), worker)

@@ -5,6 +5,8 @@ import com.google.protobuf.MessageLite;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.RequestOp;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,12 +83,26 @@ public final class RequestedChanges implements Rpc.Footprint {
         return puts;
     }
 
+    /** Returns the cost of the puts. As in etcd, only the more expensive branch of a transaction counts. */
     public long sumOfPuts(ToLongFunction<PutRequest> cost) {
-        long sum = 0;
-        for (PutRequest put : puts) {
-            sum += cost.applyAsLong(put);
+        if (puts.size() > 1 && request instanceof TxnRequest txn) {
+            return sumOfPuts(txn, cost);
         }
-        return sum;
+        return puts.isEmpty() ? 0 : cost.applyAsLong(puts.get(0));
+    }
+
+    private static long sumOfPuts(TxnRequest txn, ToLongFunction<PutRequest> cost) {
+        long max = 0;
+        for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
+            long sum = 0;
+            for (RequestOp operation : branch) {
+                sum += operation.hasRequestPut()
+                        ? cost.applyAsLong(operation.getRequestPut())
+                        : sumOfPuts(operation.getRequestTxn(), cost);
+            }
+            max = Math.max(max, sum);
+        }
+        return max;
     }
 
     /** Returns an empty key if there are no puts. */
