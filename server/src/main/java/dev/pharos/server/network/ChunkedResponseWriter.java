@@ -3,6 +3,7 @@ package dev.pharos.server.network;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
+import com.google.common.io.ByteStreams;
 import com.google.common.io.Closeables;
 import dev.pharos.runtime.process.LogThrottle;
 import dev.pharos.wire.error.EtcdError;
@@ -295,7 +296,9 @@ final class ChunkedResponseWriter {
 
         @Override
         public int drainTo(OutputStream target) throws IOException {
-            target.write(response.readNBytes(Math.min(CHUNK_BYTES, sizeBytes)));
+            byte[] chunk = new byte[Math.min(CHUNK_BYTES, sizeBytes)];
+            ByteStreams.readFully(response, chunk);
+            target.write(chunk);
             return sizeBytes;
         }
 

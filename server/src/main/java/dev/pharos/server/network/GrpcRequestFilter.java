@@ -61,6 +61,7 @@ final class GrpcRequestFilter extends RequestFrameMeter {
     private long reportedBytes;
     private boolean isReportScheduled;
     private boolean isRejecting;
+    private boolean hasRejectedCalls;
 
     GrpcRequestFilter(
             Channel connection, GrpcHttp2ConnectionHandler grpc, ListenOptions options, FairBudget rejectionMemory) {
@@ -112,6 +113,7 @@ final class GrpcRequestFilter extends RequestFrameMeter {
         if (!call.isAdmitted() && headers.method() != null && stream != null) {
             stream.setProperty(rejectedKey, true);
             rejectedCalls.charge(CALL_BYTES);
+            hasRejectedCalls = true;
         }
     }
 
@@ -143,7 +145,7 @@ final class GrpcRequestFilter extends RequestFrameMeter {
             String message = "Received a HEADERS frame with :method " + quoted(method) + " which should be POST";
             return responseHeaders(METHOD_NOT_ALLOWED, Status.Code.INTERNAL, message);
         }
-        if (!ctx.channel().isWritable() && rejectedCalls.isOverdrawn()) {
+        if (!ctx.channel().isWritable() && hasRejectedCalls && rejectedCalls.isOverdrawn()) {
             Status busy = EtcdError.TOO_MANY_REQUESTS.toStatus();
             return responseHeaders(200, busy.getCode(), String.valueOf(busy.getDescription()));
         }

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts each data frame of a gRPC connection until all messages in it have been passed to their service. The release
  * of a frame's buffer does not show that moment, because gRPC copies small frames into larger arrays while they wait.
- * The server must have {@link #TRACERS}. Owned by the event loop of the connection, which must also run its calls.
+ * It also resets the streams of calls that have ended.
+ *
+ * <p>The server must have {@link #TRACERS}. Owned by the event loop of the connection, which must also run its calls.
  */
 public abstract class RequestFrameMeter extends Http2FrameListenerDecorator {
 
