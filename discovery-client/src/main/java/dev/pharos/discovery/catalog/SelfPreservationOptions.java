@@ -21,7 +21,7 @@ public record SelfPreservationOptions(double maxLostShare, int toleratedLosses, 
     private static final SelfPreservationOptions DISABLED =
             new SelfPreservationOptions(1, 0, Duration.ZERO, Duration.ZERO);
 
-    private static final String SETTING = "guard";
+    private static final String SETTING = "self-preservation";
 
     /** Returns the default options. */
     public static SelfPreservationOptions defaults() {

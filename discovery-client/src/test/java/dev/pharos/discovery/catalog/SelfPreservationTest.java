@@ -172,14 +172,14 @@ final class SelfPreservationTest {
 
     @Test
     void a_service_setting_disables_self_preservation() {
-        preservation.applySettings(new ServiceSettings(Map.of("guard", "off")));
+        preservation.applySettings(new ServiceSettings(Map.of("self-preservation", "off")));
         remove(0, 10, 1);
         assertThat(ids()).isEmpty();
     }
 
     @Test
     void a_malformed_setting_is_ignored() {
-        preservation.applySettings(new ServiceSettings(Map.of("guard", "sometimes")));
+        preservation.applySettings(new ServiceSettings(Map.of("self-preservation", "sometimes")));
         remove(0, 10, 1);
         assertThat(ids()).hasSize(10);
     }

@@ -44,7 +44,7 @@ public record TopicRetention(Duration maxAgeConsumed, Duration maxAge, long maxM
 
     /** The format in which it is stored; also readable for humans. */
     String text() {
-        return "heard=" + maxAgeConsumed + " unheard=" + maxAge + " messages=" + maxMessages;
+        return "consumed=" + maxAgeConsumed + " unconsumed=" + maxAge + " messages=" + maxMessages;
     }
 
     static TopicRetention parse(String text) {
@@ -52,8 +52,8 @@ public record TopicRetention(Duration maxAgeConsumed, Duration maxAge, long maxM
                 .map(part -> part.split("=", 2))
                 .collect(Collectors.toMap(part -> part[0], part -> part[1]));
         return new TopicRetention(
-                Duration.parse(parts.get("heard")),
-                Duration.parse(parts.get("unheard")),
+                Duration.parse(parts.get("consumed")),
+                Duration.parse(parts.get("unconsumed")),
                 Long.parseLong(parts.get("messages")));
     }
 }

@@ -35,7 +35,7 @@ import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.WatchMessage.ResponseOrigin;
 import dev.pharos.runtime.budget.ChargedCall;
-import dev.pharos.server.api.followers.FollowerService;
+import dev.pharos.server.api.consumers.ConsumerService;
 import dev.pharos.server.api.grpc.AuthService;
 import dev.pharos.server.api.grpc.ClusterService;
 import dev.pharos.server.api.grpc.CounterService;
@@ -99,7 +99,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     private final RequestHandler peerApi;
     private final LeaseOperations leases;
     private final LeaseService leaseService;
-    private final FollowerService followers;
+    private final ConsumerService consumers;
 
     private final QuotaEnforcer quota;
     private final WriteGate gate;
@@ -146,7 +146,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 member, gate, reconfigurationMode(options), context.reachability(), leaderForwarder, Clock.systemUTC());
         DowngradeOperations downgrades = new DowngradeOperations(member, gate);
         this.peerApi = createPeerApi(member, maintenance, downgrades);
-        this.followers = startFollowers(kv, leases, hub, context);
+        this.consumers = startConsumers(kv, leases, hub, context);
         Supplier<LocalKvClient> localClient = () -> new InProcessKvClient(
                 kv,
                 leases,
@@ -167,7 +167,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new TurnService(localClient).bindService(),
                 new CounterService(kv).bindService(),
                 new QueueService(kv, waiting.claims()).bindService(),
-                followers.bindService(),
+                consumers.bindService(),
                 new HealthStatusManager().getHealthService().bindService(),
                 ProtoReflectionServiceV1.newInstance().bindService());
     }
@@ -201,9 +201,9 @@ public final class GrpcServiceSet implements AutoCloseable {
         return context.componentOptions().options().service().limits().maxTxnOps();
     }
 
-    private static FollowerService startFollowers(
+    private static ConsumerService startConsumers(
             KvOperations kv, LeaseOperations leases, WatchHub hub, ServiceContext context) {
-        FollowerService service = new FollowerService(
+        ConsumerService service = new ConsumerService(
                 kv, leases, hub, context.peers(), context.callMemory(), context.quotas(), maxTxnOperations(context));
         repeat(context.pools().timer(), service::tick, 1, 1, TimeUnit.SECONDS);
         return service;
@@ -284,7 +284,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         hub.endAll(EtcdError.STOPPED);
         turns.stop();
         leaseService.stop();
-        followers.stop();
+        consumers.stop();
     }
 
     @Override

@@ -89,9 +89,9 @@ class PermissionMatrixTest {
             Add |          | key: 'app/n' addend: 1 receipt_key: 'app/r' fence_key: 'app/f' turn_prefix: 'oth'
             Claim                | p        | name: 'app' lease: 3 count: 1
             Claim                |          | name: 'app' lease: 2 count: 1
-            Follow               | n r w p  |
-            Follow               | p        | positions {prefix: 'app/f/' left: true}
-            Follow               |          | positions {prefix: 'app/f/'} positions {prefix: 'app'}
+            Acknowledge          | n r w p  |
+            Acknowledge          | p        | positions {prefix: 'app/f/' left: true}
+            Acknowledge          |          | positions {prefix: 'app/f/'} positions {prefix: 'app'}
             IsWatched            | r p      | key: 'app/k'
             Multiplex            | - n r w p| calls {id: 1 method: 'etcdserverpb.KV/Put' request: '\\n\\005app/k'}
             Render               | n r w p  | page: 'moment'

@@ -174,7 +174,7 @@ class TenantIsolationTest {
             case "Release" -> "keys: 'app/none' create_revision: 2";
             case "Add" -> "key: 'app/n' addend: 1 receipt_key: 'app/r' fence_key: 'app/f' turn_prefix: 'app/t/'";
             case "Claim" -> "name: 'app/queue' lease: 2 count: 32 wait_millis: 100";
-            case "Follow" -> "lease: 2 positions {prefix: 'app/followers/'}";
+            case "Acknowledge" -> "lease: 2 positions {prefix: 'app/followers/'}";
             case "IsWatched" -> "key: 'app/k'";
             case "Multiplex" ->
                 UserClient.batch(

@@ -20,8 +20,8 @@ import dev.pharos.wire.proto.pharospb.Call;
 import dev.pharos.wire.proto.pharospb.CallBatch;
 import dev.pharos.wire.proto.pharospb.CallsGrpc;
 import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
+import dev.pharos.wire.proto.pharospb.ConsumersGrpc;
 import dev.pharos.wire.proto.pharospb.CountersGrpc;
-import dev.pharos.wire.proto.pharospb.FollowersGrpc;
 import dev.pharos.wire.proto.pharospb.QueuesGrpc;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
@@ -68,7 +68,7 @@ record UserClient(Channel channel, String token) {
                         TurnsGrpc.getServiceDescriptor(),
                         QueuesGrpc.getServiceDescriptor(),
                         CountersGrpc.getServiceDescriptor(),
-                        FollowersGrpc.getServiceDescriptor(),
+                        ConsumersGrpc.getServiceDescriptor(),
                         ConsoleGrpc.getServiceDescriptor(),
                         BackupsGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())

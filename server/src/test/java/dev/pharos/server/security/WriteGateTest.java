@@ -67,7 +67,7 @@ final class WriteGateTest {
             entry(Rpc.RELEASE, "keys: 'P/k' create_revision: REV"),
             entry(Rpc.ADD, "key: 'P/n' addend: 1 receipt_key: 'P/r' fence_key: 'P/f' turn_prefix: 'P/t/'"),
             entry(Rpc.CLAIM, "name: 'P/q' lease: 1 count: 1"),
-            entry(Rpc.FOLLOW, "lease: 1 positions {prefix: 'P/followers/' revision: 1}"));
+            entry(Rpc.ACKNOWLEDGE, "lease: 1 positions {prefix: 'P/followers/' revision: 1}"));
 
     /** Requests for the streams that do not respond to an empty one. */
     private static final Map<Rpc, String> READS =
@@ -149,7 +149,7 @@ final class WriteGateTest {
         String method = rpc.fullName().replaceFirst(".*/", "");
         Map<String, Entrance> entrances = new TreeMap<>();
         entrances.put(
-                "gRPC", (client, text) -> rpc == Rpc.FOLLOW ? follow(client, text) : client.outcome(method, text));
+                "gRPC", (client, text) -> rpc == Rpc.ACKNOWLEDGE ? follow(client, text) : client.outcome(method, text));
         if (rpc.has(Rpc.Trait.MULTIPLEXED)) {
             entrances.put("multiplexed", (client, text) -> client.carriedOutcome(method, text));
         }
@@ -166,8 +166,8 @@ final class WriteGateTest {
     private static String follow(UserClient client, String text) throws Exception {
         long before = revision();
         RecordingStreamObserver<Message> responses = new RecordingStreamObserver<>();
-        StreamObserver<Message> stream = client.open("Follow", responses);
-        stream.onNext(UserClient.request("Follow", text));
+        StreamObserver<Message> stream = client.open("Acknowledge", responses);
+        stream.onNext(UserClient.request("Acknowledge", text));
         Await.until(() -> responses.isDone() || revision() > before);
         stream.onCompleted();
         String outcome = responses.end();

@@ -5,19 +5,20 @@ import java.util.regex.Pattern;
 
 /**
  * The acknowledgement of either one consumer of a service, or all its consumers that are connected to one member.
- * Stored as {@code 57} or {@code 57 holding} for one consumer, and as {@code 57 followers=300 holding=2} for several.
+ * Stored as {@code 57} or {@code 57 preserving} for one consumer, and as {@code 57 consumers=300 preserving=2} for
+ * several.
  *
  * @param revision the revision of the service that all of them have processed
- * @param holding how many of them keep instances that the registry has lost
+ * @param preserving how many of them keep instances that the registry has lost
  */
-public record ConsumerAck(long revision, int followers, int holding) {
+public record ConsumerAck(long revision, int consumers, int preserving) {
 
     private static final Pattern FORMAT =
-            Pattern.compile("(\\d{1,18})(?:( holding)| followers=(\\d{1,9}) holding=(\\d{1,9}))?");
+            Pattern.compile("(\\d{1,18})(?:( preserving)| consumers=(\\d{1,9}) preserving=(\\d{1,9}))?");
 
     /** Returns the acknowledgement of a single consumer. */
-    public static ConsumerAck of(long revision, boolean isHolding) {
-        return new ConsumerAck(revision, 1, isHolding ? 1 : 0);
+    public static ConsumerAck of(long revision, boolean isPreserving) {
+        return new ConsumerAck(revision, 1, isPreserving ? 1 : 0);
     }
 
     /** Parses a stored acknowledgement. A malformed value counts as up to date, so that it blocks no drain. */
@@ -34,9 +35,9 @@ public record ConsumerAck(long revision, int followers, int holding) {
 
     /** Returns the stored form. */
     public String encode() {
-        if (followers == 1) {
-            return revision + (holding > 0 ? " holding" : "");
+        if (consumers == 1) {
+            return revision + (preserving > 0 ? " preserving" : "");
         }
-        return revision + " followers=" + followers + " holding=" + holding;
+        return revision + " consumers=" + consumers + " preserving=" + preserving;
     }
 }

@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.Rpc.Effect.READ;
 import static dev.pharos.wire.internal.Rpc.Effect.READ_OR_WRITE;
 import static dev.pharos.wire.internal.Rpc.Effect.UNLOGGED;
 import static dev.pharos.wire.internal.Rpc.Effect.WRITE;
+import static dev.pharos.wire.internal.Rpc.Requirement.BACKUP;
 import static dev.pharos.wire.internal.Rpc.Requirement.FOOTPRINT;
 import static dev.pharos.wire.internal.Rpc.Requirement.PUBLIC;
 import static dev.pharos.wire.internal.Rpc.Requirement.ROOT;
@@ -32,9 +33,9 @@ import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
+import dev.pharos.wire.proto.pharospb.AcknowledgeRequest;
 import dev.pharos.wire.proto.pharospb.AddRequest;
 import dev.pharos.wire.proto.pharospb.ClaimRequest;
-import dev.pharos.wire.proto.pharospb.FollowRequest;
 import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
 import dev.pharos.wire.proto.pharospb.Position;
 import dev.pharos.wire.proto.pharospb.ReleaseRequest;
@@ -88,8 +89,8 @@ public enum Rpc {
     ALARM("etcdserverpb.Maintenance/Alarm", READ_OR_WRITE, ROOT_TO_WRITE),
     DEFRAGMENT("etcdserverpb.Maintenance/Defragment", UNLOGGED, ROOT, LOCAL),
     HASH("etcdserverpb.Maintenance/Hash", READ, ROOT, LOCAL),
-    HASH_KV("etcdserverpb.Maintenance/HashKV", READ, ROOT, LOCAL),
-    SNAPSHOT("etcdserverpb.Maintenance/Snapshot", READ, ROOT, LOCAL, ON_LEARNER),
+    HASH_KV("etcdserverpb.Maintenance/HashKV", READ, BACKUP, LOCAL),
+    SNAPSHOT("etcdserverpb.Maintenance/Snapshot", READ, BACKUP, LOCAL, ON_LEARNER),
     MOVE_LEADER("etcdserverpb.Maintenance/MoveLeader", UNLOGGED, ROOT, LOCAL),
     DOWNGRADE("etcdserverpb.Maintenance/Downgrade", WRITE, ROOT, LOCAL),
 
@@ -124,10 +125,10 @@ public enum Rpc {
     RELEASE("pharospb.Turns/Release", WRITE, FOOTPRINT, MULTIPLEXED, RELEASES),
     ADD("pharospb.Counters/Add", WRITE, FOOTPRINT, MULTIPLEXED),
     CLAIM("pharospb.Queues/Claim", WRITE, FOOTPRINT, WAITS, MULTIPLEXED),
-    FOLLOW("pharospb.Followers/Follow", WRITE, USER),
-    IS_WATCHED("pharospb.Followers/IsWatched", READ, FOOTPRINT),
+    ACKNOWLEDGE("pharospb.Consumers/Acknowledge", WRITE, USER),
+    IS_WATCHED("pharospb.Consumers/IsWatched", READ, FOOTPRINT),
     RENDER("pharospb.Console/Render", READ, USER, WAITS, LOCAL),
-    READ_CHANGES("pharospb.Backups/ReadChanges", READ, ROOT),
+    READ_CHANGES("pharospb.Backups/ReadChanges", READ, BACKUP),
 
     HEALTH_CHECK("grpc.health.v1.Health/Check", READ, PUBLIC, LOCAL),
     HEALTH_WATCH("grpc.health.v1.Health/Watch", READ, PUBLIC, WAITS, LOCAL),
@@ -162,6 +163,9 @@ public enum Rpc {
 
         /** Any user may read, and only the role root may write. */
         ROOT_TO_WRITE,
+
+        /** The role root, or the role of an application with the preset {@code backup}. */
+        BACKUP,
         ROOT
     }
 
@@ -354,8 +358,8 @@ public enum Rpc {
                 visitContender(((ClaimRequest) request).getName(), footprint);
                 footprint.writeLease(((ClaimRequest) request).getLease());
             }
-            case FOLLOW -> {
-                for (Position position : ((FollowRequest) request).getPositionsList()) {
+            case ACKNOWLEDGE -> {
+                for (Position position : ((AcknowledgeRequest) request).getPositionsList()) {
                     footprint.writeKeys(KeyRange.prefix(Bytes.fromByteString(position.getPrefix())));
                 }
             }

@@ -30,8 +30,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -117,24 +115,10 @@ public final class ConfigFollower implements AutoCloseable {
     private Optional<LastGoodCopy> copy = Optional.empty();
     private boolean isSaved;
 
-    /** Creates a follower that keeps its last good copy in a file; see {@link #copyFile}. */
+    /** Creates a follower that keeps its last good copy in a file; see {@link DiskCache}. */
     public ConfigFollower(Client client, Optional<Path> copyFile) {
         this.client = client;
         this.copyFile = copyFile;
-    }
-
-    /**
-     * Returns the path of an application's last good copy.
-     *
-     * @param directory by default under the user's home directory, where file names also depend on the endpoints
-     * @param variant any other input that distinguishes this configuration from others
-     */
-    public static Path copyFile(Optional<Path> directory, String application, List<?> endpoints, Object variant) {
-        String identity = variant + (directory.isPresent() ? "" : " " + endpoints);
-        return directory
-                .orElse(Path.of(System.getProperty("user.home"), ".pharos", "config"))
-                .resolve(application.replaceAll("[^\\w.-]", "_") + "-"
-                        + ConfigEntry.hash(Bytes.fromUtf8(identity)).substring(0, 8) + ".json");
     }
 
     static ScheduledExecutorService newThread(String name) {
@@ -336,11 +320,11 @@ public final class ConfigFollower implements AutoCloseable {
     /**
      * Starts offering changes to the application.
      *
-     * @param application under which the reports are written
+     * @param application the keys under which the reports are written
      * @param delay for how long changes are batched
      */
-    public void start(Application target, ConfigKeys configKeys, String application, Duration delay) {
-        ConfigReporter reports = new ConfigReporter(client, configKeys.reports(application) + id, target);
+    public void start(Application target, ConfigKeys application, Duration delay) {
+        ConfigReporter reports = new ConfigReporter(client, application.reports() + id, target);
         reporter = reports;
         onUpdate = () -> schedule(target, reports, delay);
         schedule(target, reports, Duration.ZERO);
@@ -552,18 +536,9 @@ public final class ConfigFollower implements AutoCloseable {
             json.add("files", contents);
             json.addProperty("revision", revision);
             json.addProperty("time", time.toString());
-            json.add("refused", hashes);
+            json.add("rejected", hashes);
             Files.createDirectories(file.toAbsolutePath().resolveSibling("."));
-            FileAttribute<?>[] permissions =
-                    file.getFileSystem().supportedFileAttributeViews().contains("posix")
-                            ? new FileAttribute<?>[] {
-                                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                            }
-                            : new FileAttribute<?>[0];
-            // The instances on one machine share the file.
-            Path own = file.resolveSibling(file.getFileName() + "." + ConfigMarker.newToken());
-            DurableFiles.replace(own, out -> out.write(json.toString().getBytes(StandardCharsets.UTF_8)), permissions);
-            DurableFiles.rename(own, file);
+            DurableFiles.replacePrivate(file, out -> out.write(json.toString().getBytes(StandardCharsets.UTF_8)));
         }
 
         static Optional<LastGoodCopy> load(Path file) throws IOException {
@@ -580,7 +555,7 @@ public final class ConfigFollower implements AutoCloseable {
                                     false));
                 });
                 Map<String, String> rejected = new TreeMap<>();
-                json.getAsJsonObject("refused").asMap().forEach((key, hash) -> rejected.put(key, hash.getAsString()));
+                json.getAsJsonObject("rejected").asMap().forEach((key, hash) -> rejected.put(key, hash.getAsString()));
                 return Optional.of(new LastGoodCopy(
                         json.getAsJsonArray("scopes").asList().stream()
                                 .map(JsonElement::getAsString)

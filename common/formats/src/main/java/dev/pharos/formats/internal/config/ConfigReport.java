@@ -63,8 +63,8 @@ public record ConfigReport(String instance, List<String> questions, State state,
         json.addProperty("newestKey", state.newestKey);
         json.addProperty("newestHash", state.newestHash);
         json.addProperty("trial", state.trial);
-        json.addProperty("refusal", shorten(state.rejection));
-        json.addProperty("illness", shorten(healthProblem));
+        json.addProperty("rejection", shorten(state.rejection));
+        json.addProperty("healthProblem", shorten(healthProblem));
         json.addProperty("remark", shorten(remark));
         return Bytes.fromUtf8(json.toString());
     }
@@ -83,8 +83,8 @@ public record ConfigReport(String instance, List<String> questions, State state,
                             json.get("newestKey").getAsString(),
                             text(json, "newestHash"),
                             text(json, "trial"),
-                            text(json, "refusal")),
-                    text(json, "illness"),
+                            text(json, "rejection")),
+                    text(json, "healthProblem"),
                     text(json, "remark")));
         } catch (RuntimeException malformed) {
             return Optional.empty();

@@ -11,7 +11,7 @@ import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
-import dev.pharos.wire.proto.pharospb.FollowRequest;
+import dev.pharos.wire.proto.pharospb.AcknowledgeRequest;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a client can do with the stream of followers. {@link PermissionMatrixTest} has its permissions. */
+/** What a client can do with the stream of consumers. {@link PermissionMatrixTest} has its permissions. */
 @Timeout(120)
-final class FollowersTest {
+final class ConsumersTest {
 
     private LocalCluster cluster;
 
@@ -48,11 +48,11 @@ final class FollowersTest {
         cluster.close();
     }
 
-    private static void follow(UserClient user, List<String> prefixes) throws InterruptedException {
+    private static void acknowledge(UserClient user, List<String> prefixes) throws InterruptedException {
         RecordingStreamObserver<Message> responses = new RecordingStreamObserver<>();
-        StreamObserver<Message> stream = user.open("Follow", responses);
+        StreamObserver<Message> stream = user.open("Acknowledge", responses);
         for (List<String> batch : Lists.partition(prefixes, 2000)) {
-            FollowRequest.Builder request = FollowRequest.newBuilder().setLease(1);
+            AcknowledgeRequest.Builder request = AcknowledgeRequest.newBuilder().setLease(1);
             batch.forEach(prefix -> request.addPositionsBuilder().setPrefix(ByteString.copyFromUtf8(prefix)));
             stream.onNext(request.build());
             responses.next();
@@ -65,10 +65,10 @@ final class FollowersTest {
     }
 
     @Test
-    void a_silent_follower_does_not_outlast_its_permission() throws InterruptedException {
-        follow(root.logIn("a"), List.of("a/orders/"));
+    void a_silent_consumer_does_not_outlast_its_permission() throws InterruptedException {
+        acknowledge(root.logIn("a"), List.of("a/orders/"));
         Await.until(() -> keysOf("a", "") == 1);
-        assertThat(root.outcome("Follow", "positions {prefix: 'a/orders/' revision: -1}"))
+        assertThat(root.outcome("Acknowledge", "positions {prefix: 'a/orders/' revision: -1}"))
                 .contains("negative");
 
         root.call("UserDelete", "name: 'a'");
@@ -80,15 +80,17 @@ final class FollowersTest {
     }
 
     @Test
-    void a_follower_that_exceeds_its_quota_is_told_so_and_does_not_stop_others() throws Exception {
+    void a_consumer_that_exceeds_its_quota_is_told_so_and_does_not_stop_others() throws Exception {
         root.call("Put", "key: 'pharos.quotas/user/a' value: '{\"keys\":3}'");
         RecordingStreamObserver<Message> responses = new RecordingStreamObserver<>();
         String positions = IntStream.range(0, 10)
                 .mapToObj(i -> " positions {prefix: 'a/" + i + "/'}")
                 .collect(Collectors.joining());
 
-        root.logIn("a").open("Follow", responses).onNext(UserClient.request("Follow", "lease: 1" + positions));
-        follow(root, List.of("b/orders/"));
+        root.logIn("a")
+                .open("Acknowledge", responses)
+                .onNext(UserClient.request("Acknowledge", "lease: 1" + positions));
+        acknowledge(root, List.of("b/orders/"));
 
         assertThat(responses.end()).contains("quota exceeded");
         Await.until(() -> keysOf("a", "") == 0 && keysOf("b", "") == 1);
@@ -97,11 +99,11 @@ final class FollowersTest {
     @Test
     void the_many_services_of_one_tenant_do_not_hold_up_those_of_another() throws InterruptedException {
         int many = 20_000;
-        follow(
+        acknowledge(
                 root.logIn("a"),
                 IntStream.range(0, many).mapToObj(i -> "a/" + i + "/").toList());
 
-        follow(root, List.of("b/orders/"));
+        acknowledge(root, List.of("b/orders/"));
 
         Await.until(() -> keysOf("b", "") == 1);
         long written = ((RangeResponse) root.call("Range", "key: 'b/' range_end: 'b0'"))

@@ -1,4 +1,4 @@
-package dev.pharos.server.api.followers;
+package dev.pharos.server.api.consumers;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
@@ -22,9 +22,9 @@ import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.Tenant;
-import dev.pharos.wire.proto.pharospb.FollowRequest;
-import dev.pharos.wire.proto.pharospb.FollowResponse;
-import dev.pharos.wire.proto.pharospb.FollowersGrpc;
+import dev.pharos.wire.proto.pharospb.AcknowledgeRequest;
+import dev.pharos.wire.proto.pharospb.AcknowledgeResponse;
+import dev.pharos.wire.proto.pharospb.ConsumersGrpc;
 import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
 import dev.pharos.wire.proto.pharospb.IsWatchedResponse;
 import dev.pharos.wire.proto.pharospb.Position;
@@ -44,24 +44,24 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The service {@code pharospb.Followers}. It writes the acknowledgements of each tenant under that tenant's name.
+ * The service {@code pharospb.Consumers}. It writes the acknowledgements of each tenant under that tenant's name.
  *
- * <p>Thread-safe: the followers are guarded by this object's monitor. They call each other and run in lambdas, where
+ * <p>Thread-safe: the consumers are guarded by this object's monitor. They call each other and run in lambdas, where
  * {@code GuardedBy} can't see the lock.
  */
-public final class FollowerService extends FollowersGrpc.FollowersImplBase {
+public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
 
     private static final int MAX_PREFIX_BYTES = 1024;
 
     /** The objects of a position and of its group, without the prefix. */
     private static final int POSITION_BYTES = 512;
 
-    /** The objects of a follower and of its call. */
-    private static final int FOLLOWER_BYTES = 2048;
+    /** The objects of a consumer and of its call. */
+    private static final int CONSUMER_BYTES = 2048;
 
     private static final int MAX_OPERATIONS = 64;
 
-    /** How many seconds a follower is retained after its stream breaks. */
+    /** How many seconds a consumer is retained after its stream breaks. */
     private static final int LINGER_TICKS = 10;
 
     /** A member that lags may not have applied the grant of a new lease yet. */
@@ -74,7 +74,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
      * Stands for all addresses without a quota while authentication is disabled. If each of a thousand machines had its
      * own key, each drain would cost a thousand writes.
      */
-    private static final Tenant UNLIMITED_ADDRESSES = new Tenant(Tenant.Kind.ADDRESS, "followers");
+    private static final Tenant UNLIMITED_ADDRESSES = new Tenant(Tenant.Kind.ADDRESS, "consumers");
 
     private final MemberContext member;
     private final KvOperations kv;
@@ -88,13 +88,13 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
     private final FairBudget memory;
 
-    private final Map<Tenant, FollowerAckWriter> writers = new HashMap<>();
+    private final Map<Tenant, ConsumerAckWriter> writers = new HashMap<>();
 
     private final Semaphore searches = new Semaphore(MAX_SEARCHES);
 
-    private final Set<Follower> followers = new HashSet<>();
+    private final Set<ConsumerStream> consumers = new HashSet<>();
 
-    private final Map<FollowerId, Follower> byId = new HashMap<>();
+    private final Map<ConsumerId, ConsumerStream> byId = new HashMap<>();
 
     private boolean isStopping;
 
@@ -102,14 +102,14 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
     private boolean wasAuthEnabled;
 
-    private record FollowerId(Tenant tenant, long id) {}
+    private record ConsumerId(Tenant tenant, long id) {}
 
     /**
-     * Creates the service without followers.
+     * Creates the service without consumers.
      *
-     * @param memory is charged for the followers
+     * @param memory is charged for the consumers
      */
-    public FollowerService(
+    public ConsumerService(
             KvOperations kv,
             LeaseOperations leases,
             WatchHub hub,
@@ -128,13 +128,14 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
     }
 
     @Override
-    public synchronized StreamObserver<FollowRequest> follow(StreamObserver<FollowResponse> call) {
-        Follower follower = new Follower((ServerCallStreamObserver<FollowResponse>) call, ChargedCall.currentAccount());
-        followers.add(follower);
+    public synchronized StreamObserver<AcknowledgeRequest> acknowledge(StreamObserver<AcknowledgeResponse> call) {
+        ConsumerStream consumer =
+                new ConsumerStream((ServerCallStreamObserver<AcknowledgeResponse>) call, ChargedCall.currentAccount());
+        consumers.add(consumer);
         if (isStopping) {
-            follower.end(EtcdError.STOPPED.toStatus());
+            consumer.end(EtcdError.STOPPED.toStatus());
         }
-        return follower;
+        return consumer;
     }
 
     /** Call it every second. */
@@ -142,16 +143,16 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         if (!isStopping) {
             AuthState auth = member.auth();
             if (auth.revision() != checkedAuthRevision || auth.isEnabled() != wasAuthEnabled) {
-                List.copyOf(followers).forEach(follower -> follower.checkPermissions(auth));
+                List.copyOf(consumers).forEach(consumer -> consumer.checkPermissions(auth));
                 checkedAuthRevision = auth.revision();
                 wasAuthEnabled = auth.isEnabled();
             }
             Map<Tenant, Map<ByteString, Status>> rejections = new HashMap<>();
             writers.forEach((tenant, writer) -> rejections.put(tenant, writer.takeRejections()));
-            List.copyOf(followers)
-                    .forEach(follower -> follower.tick(rejections.getOrDefault(follower.payer, Map.of())));
-            writers.values().forEach(FollowerAckWriter::tick);
-            writers.values().removeIf(FollowerAckWriter::isIdle);
+            List.copyOf(consumers)
+                    .forEach(consumer -> consumer.tick(rejections.getOrDefault(consumer.payer, Map.of())));
+            writers.values().forEach(ConsumerAckWriter::tick);
+            writers.values().removeIf(ConsumerAckWriter::isIdle);
         }
     }
 
@@ -162,7 +163,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
     /** Ends all streams. The acknowledgements stay until the member's lease expires. */
     public synchronized void stop() {
         isStopping = true;
-        List.copyOf(followers).forEach(follower -> follower.end(EtcdError.STOPPED.toStatus()));
+        List.copyOf(consumers).forEach(consumer -> consumer.end(EtcdError.STOPPED.toStatus()));
     }
 
     @Override
@@ -188,17 +189,17 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         return any.exceptionally(unknown -> true).whenComplete((found, never) -> searches.release());
     }
 
-    /** A client and its stream. The follower is retained for a while if the stream breaks. */
-    private final class Follower implements StreamObserver<FollowRequest> {
+    /** A client and its stream. The consumer is retained for a while if the stream breaks. */
+    private final class ConsumerStream implements StreamObserver<AcknowledgeRequest> {
 
-        private final ServerCallStreamObserver<FollowResponse> call;
+        private final ServerCallStreamObserver<AcknowledgeResponse> call;
 
         private final Account callAccount;
 
         private final Map<ByteString, Position> positions = new HashMap<>();
 
         /** Null until the stream has delivered all positions. */
-        private @Nullable FollowerId id;
+        private @Nullable ConsumerId id;
 
         /** Null until the first request. */
         private @Nullable Account account;
@@ -216,7 +217,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
         private int ticksWithoutLease;
 
-        Follower(ServerCallStreamObserver<FollowResponse> call, Account callAccount) {
+        ConsumerStream(ServerCallStreamObserver<AcknowledgeResponse> call, Account callAccount) {
             this.call = call;
             this.callAccount = callAccount;
             call.setOnCancelHandler(() -> {});
@@ -226,17 +227,31 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         }
 
         /** A writer serves many connections, so the audit log names only their tenant. */
-        private FollowerAckWriter writer() {
+        private ConsumerAckWriter writer() {
             return writers.computeIfAbsent(payer, tenant -> {
-                Caller caller = tenant.kind() == Tenant.Kind.USER ? Caller.named(tenant.name()) : Caller.ANONYMOUS;
+                Caller caller = tenant.kind() == Tenant.Kind.USER ? callerFor(tenant.name()) : Caller.ANONYMOUS;
                 boolean isAddress = tenant.kind() == Tenant.Kind.ADDRESS && !tenant.equals(UNLIMITED_ADDRESSES);
-                Origin shared = new Origin(Rpc.FOLLOW.fullName(), isAddress ? tenant.name() : "", "");
-                return new FollowerAckWriter(kv, leases, new Principal(caller, tenant, shared), maxOperations);
+                Origin shared = new Origin(Rpc.ACKNOWLEDGE.fullName(), isAddress ? tenant.name() : "", "");
+                return new ConsumerAckWriter(kv, leases, new Principal(caller, tenant, shared), maxOperations);
             });
         }
 
+        /** When a user of an application is retired, its successor deletes the acknowledgements that it leaves. */
+        private Caller callerFor(String user) {
+            String owner = member.auth().ownerName(user);
+            return state -> Caller.named(
+                            state.findUser(user).isPresent()
+                                    ? user
+                                    : state.userNames().stream()
+                                            .filter(other ->
+                                                    state.ownerName(other).equals(owner))
+                                            .findFirst()
+                                            .orElse(user))
+                    .identify(state);
+        }
+
         private void requestNext() {
-            synchronized (FollowerService.this) {
+            synchronized (ConsumerService.this) {
                 if (wantsRequest && call.isReady()) {
                     wantsRequest = false;
                     call.request(1);
@@ -245,20 +260,20 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         }
 
         private void evict() {
-            synchronized (FollowerService.this) {
+            synchronized (ConsumerService.this) {
                 endAndRemove(EtcdError.TOO_MANY_REQUESTS.toStatus());
             }
         }
 
         @Override
-        public void onNext(FollowRequest request) {
-            synchronized (FollowerService.this) {
+        public void onNext(AcknowledgeRequest request) {
+            synchronized (ConsumerService.this) {
                 if (!isOpen) {
                     return;
                 }
                 Status result = apply(request);
                 if (result.isOk()) {
-                    call.onNext(FollowResponse.getDefaultInstance());
+                    call.onNext(AcknowledgeResponse.getDefaultInstance());
                     wantsRequest = true;
                     requestNext();
                 } else {
@@ -268,14 +283,14 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
             }
         }
 
-        private Status apply(FollowRequest request) {
+        private Status apply(AcknowledgeRequest request) {
             lease = request.getLease();
             if (account == null) {
                 payer = payerFor(callAccount.tenant());
-                // All followers of a tenant count as one connection, so they leave room for its calls.
+                // All consumers of a tenant count as one connection, so they leave room for its calls.
                 account =
-                        memory.open(callAccount.tenant(), FollowerService.this).evictableBy(this::evict);
-                if (!account.tryCharge(FOLLOWER_BYTES)) {
+                        memory.open(callAccount.tenant(), ConsumerService.this).evictableBy(this::evict);
+                if (!account.tryCharge(CONSUMER_BYTES)) {
                     return EtcdError.TOO_MANY_REQUESTS.toStatus();
                 }
             }
@@ -292,11 +307,11 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                 }
             }
             if (id == null && !request.getMore()) {
-                id = new FollowerId(callAccount.tenant(), request.getFollower());
-                Follower earlier = byId.put(id, this);
+                id = new ConsumerId(callAccount.tenant(), request.getConsumer());
+                ConsumerStream earlier = byId.put(id, this);
                 if (earlier != null) {
                     earlier.endAndRemove(
-                            Status.ABORTED.withDescription("replaced by a newer stream with the same follower ID"));
+                            Status.ABORTED.withDescription("replaced by a newer stream with the same consumer ID"));
                 }
             }
             return Status.OK;
@@ -322,13 +337,13 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
             Position after = Position.newBuilder()
                     .setPrefix(prefix)
                     .setRevision(reported.getRevision())
-                    .setHolding(reported.getHolding())
+                    .setPreserving(reported.getPreserving())
                     .build();
             writer().move(positions.put(after.getPrefix(), after), after);
             return true;
         }
 
-        /** A follower that sends nothing must still be removed when it loses its permission. */
+        /** A consumer that sends nothing must still be removed when it loses its permission. */
         void checkPermissions(AuthState auth) {
             Tenant tenant = callAccount.tenant();
             UserPermissions granted = auth.permissionsOf(tenant.kind() == Tenant.Kind.USER ? tenant.name() : "");
@@ -373,7 +388,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         }
 
         private void remove() {
-            followers.remove(this);
+            consumers.remove(this);
             byId.remove(id, this);
             positions.values().forEach(position -> writer().move(position, null));
             positions.clear();
@@ -384,7 +399,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
         @Override
         public void onCompleted() {
-            synchronized (FollowerService.this) {
+            synchronized (ConsumerService.this) {
                 if (isOpen) {
                     isOpen = false;
                     call.onCompleted();
@@ -396,7 +411,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
         @Override
         public void onError(Throwable broken) {
-            synchronized (FollowerService.this) {
+            synchronized (ConsumerService.this) {
                 isOpen = false;
                 if (positions.isEmpty()) {
                     remove();

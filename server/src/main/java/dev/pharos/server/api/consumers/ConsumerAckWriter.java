@@ -1,4 +1,4 @@
-package dev.pharos.server.api.followers;
+package dev.pharos.server.api.consumers;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
@@ -36,14 +36,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the acknowledgement keys for one tenant's groups of followers, with one transaction at a time, and with the
+ * Writes the acknowledgement keys for one tenant's groups of consumers, with one transaction at a time, and with the
  * permissions and quotas of that tenant. The keys are attached to a lease that this member renews while there are
- * followers. If the member dies, the keys therefore remain for as long as its followers have to find another member.
+ * consumers. If the member dies, the keys therefore remain for as long as its consumers have to find another member.
  *
  * <p>Thread-safe: guarded by this object's monitor, which also guards the groups. The callbacks of requests are
  * lambdas that {@link #send} runs under the monitor, which {@code GuardedBy} can't express.
  */
-final class FollowerAckWriter {
+final class ConsumerAckWriter {
 
     private static final long TTL_SECONDS = 10;
 
@@ -61,16 +61,16 @@ final class FollowerAckWriter {
     private final Principal principal;
     private final int maxOperations;
 
-    private final Map<ByteString, FollowerGroup> groups = new HashMap<>();
+    private final Map<ByteString, ConsumerGroup> groups = new HashMap<>();
 
     /** Groups to write as soon as possible. */
-    private final Set<FollowerGroup> urgent = new LinkedHashSet<>();
+    private final Set<ConsumerGroup> urgent = new LinkedHashSet<>();
 
     /** Why the keys of some prefixes cannot be written, until {@link #takeRejections} is called. */
     private final Map<ByteString, Status> rejections = new HashMap<>();
 
     /** Groups to write at the next tick. */
-    private final Set<FollowerGroup> changed = new LinkedHashSet<>();
+    private final Set<ConsumerGroup> changed = new LinkedHashSet<>();
 
     private long lease = NO_LEASE;
 
@@ -84,27 +84,27 @@ final class FollowerAckWriter {
     /** A transaction was rejected, so groups are written one at a time until it is known which one is the cause. */
     private boolean isIsolatingRejection;
 
-    FollowerAckWriter(KvOperations kv, LeaseOperations leases, Principal principal, int maxOperations) {
+    ConsumerAckWriter(KvOperations kv, LeaseOperations leases, Principal principal, int maxOperations) {
         this.principal = principal;
         this.kv = kv;
         this.leases = leases;
         this.maxOperations = maxOperations;
     }
 
-    /** Replaces the position of a follower. Call {@link #write} after the last one. */
+    /** Replaces the position of a consumer. Call {@link #write} after the last one. */
     synchronized void move(@Nullable Position from, @Nullable Position to) {
-        FollowerGroup group =
-                groups.computeIfAbsent(requireNonNullElse(from, to).getPrefix(), FollowerGroup::new);
+        ConsumerGroup group =
+                groups.computeIfAbsent(requireNonNullElse(from, to).getPrefix(), ConsumerGroup::new);
         if (from != null) {
-            group.count(from.getRevision(), from.getHolding(), -1);
+            group.count(from.getRevision(), from.getPreserving(), -1);
         }
         if (to != null) {
-            group.count(to.getRevision(), to.getHolding(), 1);
+            group.count(to.getRevision(), to.getPreserving(), 1);
         }
         schedule(group);
     }
 
-    private void schedule(FollowerGroup group) {
+    private void schedule(ConsumerGroup group) {
         if (Objects.equals(group.desired(), group.written)) {
             if (group.written == null) {
                 groups.remove(group.prefix, group);
@@ -117,12 +117,12 @@ final class FollowerAckWriter {
         }
     }
 
-    private void unschedule(FollowerGroup group) {
+    private void unschedule(ConsumerGroup group) {
         changed.remove(group);
         urgent.remove(group);
     }
 
-    /** Returns whether the writer has neither followers nor a lease, so that it can be dropped. */
+    /** Returns whether the writer has neither consumers nor a lease, so that it can be dropped. */
     synchronized boolean isIdle() {
         return groups.isEmpty() && lease == NO_LEASE && !isWriting;
     }
@@ -164,7 +164,7 @@ final class FollowerAckWriter {
         }
     }
 
-    private void rewrite(Predicate<FollowerGroup> hasNoKey) {
+    private void rewrite(Predicate<ConsumerGroup> hasNoKey) {
         groups.values().stream().filter(hasNoKey).toList().forEach(this::onDeleted);
     }
 
@@ -207,12 +207,12 @@ final class FollowerAckWriter {
     }
 
     private void writeUrgent() {
-        List<FollowerGroup> batch = new ArrayList<>();
-        List<FollowerGroup> deleted = new ArrayList<>();
-        List<FollowerGroup> created = new ArrayList<>();
+        List<ConsumerGroup> batch = new ArrayList<>();
+        List<ConsumerGroup> deleted = new ArrayList<>();
+        List<ConsumerGroup> created = new ArrayList<>();
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         while (batch.size() < (isIsolatingRejection ? 1 : maxOperations) && !urgent.isEmpty()) {
-            FollowerGroup group = urgent.iterator().next();
+            ConsumerGroup group = urgent.iterator().next();
             unschedule(group);
             batch.add(group);
             ConsumerAck desired = group.desired();
@@ -235,14 +235,14 @@ final class FollowerAckWriter {
         isIsolatingRejection &= !urgent.isEmpty();
         send(() -> kv.txn(principal, txn.build()), done -> deleted.forEach(this::onDeleted), failure -> {
             if (CompletionCause.of(failure) instanceof StatusRuntimeException) {
-                // The gate has rejected the transaction, so there is nothing to delete when the followers leave.
+                // The gate has rejected the transaction, so there is nothing to delete when the consumers leave.
                 created.forEach(this::onDeleted);
             }
             onFailed(batch, failure);
         });
     }
 
-    private void onFailed(List<FollowerGroup> batch, Throwable failure) {
+    private void onFailed(List<ConsumerGroup> batch, Throwable failure) {
         Optional<Status> rejection = rejectionOf(failure);
         if (rejection.isPresent() && batch.size() == 1) {
             isIsolatingRejection = false;
@@ -257,15 +257,15 @@ final class FollowerAckWriter {
         }
     }
 
-    private void onDeleted(FollowerGroup group) {
+    private void onDeleted(ConsumerGroup group) {
         group.written = null;
         schedule(group);
     }
 
     /**
-     * The key contains the lease ID, so a restarted member can't acknowledge for followers that haven't reconnected.
+     * The key contains the lease ID, so a restarted member can't acknowledge for consumers that haven't reconnected.
      */
-    private ByteString keyOf(FollowerGroup group) {
+    private ByteString keyOf(ConsumerGroup group) {
         return group.prefix.concat(ByteString.copyFromUtf8("member-" + Long.toHexString(lease)));
     }
 
@@ -290,39 +290,39 @@ final class FollowerAckWriter {
      * The clients of a tenant that follow one service through this member, and their shared acknowledgement key. Not
      * thread-safe.
      */
-    private static final class FollowerGroup {
+    private static final class ConsumerGroup {
 
         final ByteString prefix;
 
-        /** How many followers are at each revision. */
+        /** How many consumers are at each revision. */
         private final TreeMap<Long, Integer> revisions = new TreeMap<>();
 
-        private int followers;
+        private int consumers;
 
-        private int holding;
+        private int preserving;
 
         /** The value of the key, including the effect of a write in progress; null if there is no key. */
         @Nullable
         ConsumerAck written;
 
-        FollowerGroup(ByteString prefix) {
+        ConsumerGroup(ByteString prefix) {
             this.prefix = prefix;
         }
 
-        /** Adds a follower, or with -1 removes it. */
-        void count(long revision, boolean isHolding, int change) {
+        /** Adds a consumer, or with -1 removes it. */
+        void count(long revision, boolean isPreserving, int change) {
             revisions.merge(revision, change, (count, more) -> count + more == 0 ? null : count + more);
-            followers += change;
-            holding += isHolding ? change : 0;
+            consumers += change;
+            preserving += isPreserving ? change : 0;
         }
 
         /** Returns the value that the key should have; null if the key should not exist. */
         @Nullable
         ConsumerAck desired() {
-            return followers == 0 ? null : new ConsumerAck(revisions.firstKey(), followers, holding);
+            return consumers == 0 ? null : new ConsumerAck(revisions.firstKey(), consumers, preserving);
         }
 
-        /** Whether an instance may depend on the next write. The follower counts are only informational. */
+        /** Whether an instance may depend on the next write. The consumer counts are only informational. */
         boolean isUrgent() {
             ConsumerAck desired = desired();
             return desired == null || written == null || desired.revision() > written.revision();
