@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.formats")
             .allow("internal.config")
-            .allow("internal")
-            .allow("registry");
+            .allow("registry")
+            .allow("internal", "internal.config", "registry");
 
     @Test
     void the_module_follows_the_architecture_rules() {

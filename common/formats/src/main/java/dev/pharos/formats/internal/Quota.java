@@ -25,6 +25,9 @@ public record Quota(Subject subject, Map<Limit, Long> limits) {
 
     private static final int MAX_BYTES = 1024;
 
+    /** An eighth of the default store, and about a ninth of the keys that the default heap holds. */
+    private static final Map<Limit, Long> DEFAULT_SIZE = Map.of(Limit.BYTES, 256L << 20, Limit.KEYS, 200_000L);
+
     /** The resources that a quota can limit. */
     public enum Limit {
         BYTES("bytes"),
@@ -106,6 +109,18 @@ public record Quota(Subject subject, Map<Limit, Long> limits) {
                     "an address quota cannot limit bytes or keys, because the store does not record which address"
                             + " wrote a key; set these limits on a user or a prefix instead");
         }
+    }
+
+    /** Returns the quota of a new application. It has no rates, because members share their capacity fairly anyway. */
+    public static Quota ofApplication(String name) {
+        Map<Limit, Long> limits = new EnumMap<>(DEFAULT_SIZE);
+        limits.putAll(Map.of(Limit.LEASES, 50_000L, Limit.WATCHES, 100_000L));
+        return new Quota(new Subject(Kind.USER, Bytes.fromUtf8(name)), limits);
+    }
+
+    /** Returns the quota of a prefix that several applications write, and that none of the others should pay for. */
+    public static Quota ofShared(Bytes prefix) {
+        return new Quota(new Subject(Kind.PREFIX, prefix), DEFAULT_SIZE);
     }
 
     /** Decodes a key-value pair under {@link #KEYS}; empty if it is malformed. Limits of later versions are ignored. */

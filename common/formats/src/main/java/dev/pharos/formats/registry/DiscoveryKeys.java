@@ -11,7 +11,7 @@ import java.util.Optional;
  *   PREFIX/SERVICE/instances/ID      the record of an instance; attached to its lease
  *   PREFIX/SERVICE/overrides/ID      an operator's override; permanent, or attached to a lease of its own
  *   PREFIX/SERVICE/settings          settings of the whole service
- *   PREFIX.followers/SERVICE/ID      the acknowledgement of a consumer, or of a member for its consumers; leased
+ *   PREFIX.consumers/SERVICE/APP/ID  the acknowledgement of a consumer, or of a member for its consumers; leased
  * </pre>
  *
  * <p>Acknowledgements have a separate prefix because consumers write them whenever instances drain. With a shared
@@ -80,13 +80,13 @@ public record DiscoveryKeys(String root) {
     }
 
     /**
-     * Returns where a user who may write only a prefix of instances or of acknowledgements stores its fence keys.
+     * Returns the prefix of the fence keys for a prefix of instances or of acknowledgements.
      *
      * @hidden
      */
     @Internal
-    public static String fencePrefix(String grantedPrefix) {
-        return grantedPrefix + FENCES;
+    public static String fencePrefix(String prefix) {
+        return prefix + FENCES;
     }
 
     /**
@@ -95,8 +95,8 @@ public record DiscoveryKeys(String root) {
      * @hidden
      */
     @Internal
-    public static boolean isFenceKey(String grantedPrefix, Bytes key) {
-        return key.startsWith(Bytes.fromUtf8(fencePrefix(grantedPrefix)));
+    public static boolean isFenceKey(Bytes key) {
+        return key.toUtf8().contains("/" + FENCES);
     }
 
     /** Returns the key of a service's settings. */
@@ -107,7 +107,7 @@ public record DiscoveryKeys(String root) {
     /** Returns the prefix of the acknowledgements of a service's consumers. */
     public String consumerAckPrefix(String service) {
         requireName("service", service);
-        return root + ".followers/" + service + "/";
+        return root + ".consumers/" + service + "/";
     }
 
     /** Parses a key. The result is empty if the key is not an instance, override or settings key of this layout. */

@@ -3,33 +3,84 @@ package dev.pharos.formats.internal.config;
 import java.util.Locale;
 
 /**
- * The layout of the keys of a configuration prefix. For {@code config/}:
+ * The keys of one application's configuration. For the root {@code config/}:
  *
  * <pre>
- *   config/FILE                        a file or a single property, with its {@link ConfigMarker}s
- *   config.history/versions/NUMBER     a {@link ConfigVersion}
- *   config.history/contents/HASH       a content that versions refer to
- *   config.status/APPLICATION/ID       a {@link ConfigReport}, while a question requests it
+ *   config/APP/application.yml             a file, with its {@link ConfigMarker}s
+ *   config/APP/application-PROFILE.yml     the file of a profile
+ *   config/APP/a/b                         the single property a.b
+ *   config/APP/&#64;PROFILE/a/b                the same for a profile
+ *   config.history/APP/versions/NUMBER     a {@link ConfigVersion}
+ *   config.history/APP/contents/HASH       a content that versions refer to
+ *   config.status/APP/ID                   a {@link ConfigReport}, while a question requests it
  * </pre>
  *
- * @param prefix empty, or ends with a slash
+ * @param root empty, or ends with a slash
  */
-public record ConfigKeys(String prefix) {
-    public static final ConfigKeys DEFAULT = new ConfigKeys("config/");
+public record ConfigKeys(String root, String application) {
+    public static final String DEFAULT_ROOT = "config/";
 
-    /** The name of the files and keys that all applications read. */
+    /** The name of the configuration that all applications read. */
     public static final String SHARED_APPLICATION = "application";
 
+    /** The name of each file, before its profile and its extension. */
+    public static final String FILE_NAME = "application";
+
+    public static final String PROFILE_MARK = "@";
+
     public ConfigKeys {
-        prefix = prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";
+        root = root.isEmpty() || root.endsWith("/") ? root : root + "/";
+        if (application.isEmpty() || application.contains("/")) {
+            throw new IllegalArgumentException("the application name must not be empty or contain a slash: \""
+                    + application + "\"; use a name such as orders");
+        }
+    }
+
+    public static ConfigKeys of(String application) {
+        return new ConfigKeys(DEFAULT_ROOT, application);
+    }
+
+    public ConfigKeys withApplication(String other) {
+        return new ConfigKeys(root, other);
+    }
+
+    /** Returns the keys of the application to which a key under the root belongs. */
+    public ConfigKeys ownerOf(String key) {
+        return withApplication(key.substring(root.length()).split("/", 2)[0]);
+    }
+
+    public ConfigKeys shared() {
+        return withApplication(SHARED_APPLICATION);
+    }
+
+    public boolean isShared() {
+        return application.equals(SHARED_APPLICATION);
+    }
+
+    public String prefix() {
+        return root + application + "/";
+    }
+
+    /** Returns whether a key with the {@link #prefix} is a file, and not a single property. */
+    public boolean isFile(String key) {
+        return key.substring(prefix().length()).matches(FILE_NAME + "(-[^/]+)?[.][a-z]+")
+                && ConfigFormat.of(key).isPresent();
     }
 
     private String sibling(String name) {
-        return prefix.substring(0, Math.max(0, prefix.length() - 1)) + "." + name + "/";
+        return root.substring(0, Math.max(0, root.length() - 1)) + "." + name + "/";
+    }
+
+    public String allHistories() {
+        return sibling("history");
+    }
+
+    public String history() {
+        return allHistories() + application + "/";
     }
 
     public String versions() {
-        return sibling("history") + "versions/";
+        return history() + "versions/";
     }
 
     String version(long number) {
@@ -37,25 +88,19 @@ public record ConfigKeys(String prefix) {
     }
 
     public String contents() {
-        return sibling("history") + "contents/";
+        return history() + "contents/";
     }
 
-    public String reports() {
+    public String allReports() {
         return sibling("status");
     }
 
-    public String reports(String application) {
-        return reports() + application + "/";
+    public String reports() {
+        return allReports() + application + "/";
     }
 
-    /** Returns whether a key is a file or a single key of an application, or of one of its profiles. */
-    public boolean belongsTo(String key, String application) {
-        return key.startsWith(prefix + application)
-                && key.substring((prefix + application).length()).matches("([.]|-[^/]*[.])[a-z]+|(,[^/]*)?/.*");
-    }
-
-    /** Returns the marker of a question to all readers of the named configuration. */
-    public ConfigMarker question(String name, String token) {
-        return new ConfigMarker(prefix + name + "/", ConfigMarker.Kind.ASK, token);
+    /** Returns the marker of a new question to all readers of this configuration. */
+    public ConfigMarker newQuestion() {
+        return new ConfigMarker(prefix(), ConfigMarker.Kind.ASK, ConfigMarker.newToken());
     }
 }

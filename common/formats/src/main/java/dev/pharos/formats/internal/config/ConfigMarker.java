@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A key that carries a message for the readers of a file, such as {@code config/orders.yml?ask-TOKEN}. The key starts
+ * A key that carries a message for the readers of a file, such as {@code config/orders/a?ask-TOKEN}. The key starts
  * with the file's key, so it reaches exactly the clients that may read the file, through their existing watch.
  *
  * @param file the key of the file

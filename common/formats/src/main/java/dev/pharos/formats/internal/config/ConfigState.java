@@ -25,7 +25,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The configuration under a prefix and its history at one revision, and the transactions that change them. Immutable.
+ * The configuration of one application and its history at one revision, and the transactions that change them.
+ * Immutable.
  *
  * <p>Publishers need no lock. A commit creates the next version, so it fails if another commit came first. Only a
  * commit deletes unused keys, so a successful publisher never loses a key that it relies on.
@@ -41,6 +42,9 @@ public final class ConfigState {
 
     private static final int MAX_OPERATIONS = FAN_OUT * FAN_OUT;
 
+    /** Each application adds two conditions. A commit for more applications must be allowed to read the whole root. */
+    public static final int MAX_SEPARATE_APPLICATIONS = FAN_OUT / 2;
+
     /** The remaining operations of a commit are reserved for the history. */
     private static final int MAX_CHANGED_FILES = 4000;
 
@@ -55,11 +59,35 @@ public final class ConfigState {
      * How to publish a version.
      *
      * @param preparations to be run first; readers don't notice them
-     * @param commit fails if any key under the prefix was written in the meantime
+     * @param writes for the {@link #commit}
      * @param isStaged whether the files are too large for the commit. If so, the commit must be planned again after
      *     the preparations, and is followed by the {@link #completion}
      */
-    public record Plan(long number, List<TxnRequest> preparations, TxnRequest commit, boolean isStaged) {}
+    public record Plan(ConfigState base, List<TxnRequest> preparations, List<RequestOp> writes, boolean isStaged) {}
+
+    /**
+     * Returns the transaction that publishes the versions of some applications together. It fails if one of their keys
+     * was written in the meantime.
+     */
+    public static TxnRequest commit(List<Plan> plans) {
+        List<RequestOp> writes =
+                plans.stream().flatMap(plan -> plan.writes().stream()).toList();
+        if (writes.size() > MAX_OPERATIONS) {
+            throw new IllegalStateException(
+                    "the change is too large for one commit; push fewer applications at a time");
+        }
+        Map<String, Long> readAt = new TreeMap<>();
+        boolean isSeparate = plans.size() <= MAX_SEPARATE_APPLICATIONS;
+        for (Plan plan : plans) {
+            ConfigKeys own = plan.base().layout;
+            readAt.merge(isSeparate ? own.prefix() : own.root(), plan.base().revision, Math::min);
+            readAt.merge(isSeparate ? own.versions() : own.allHistories(), plan.base().revision, Math::min);
+        }
+        TxnRequest.Builder commit = transaction(writes).toBuilder();
+        readAt.forEach((prefix, revision) ->
+                commit.addCompare(writtenBefore(KeyRange.prefix(Bytes.fromUtf8(prefix)), revision + 1)));
+        return commit.build();
+    }
 
     /** Creates the state from the entries under the prefix, the entries of the versions, and the content keys. */
     public ConfigState(
@@ -80,9 +108,21 @@ public final class ConfigState {
                         ConfigVersion.parse(entry).ifPresent(version -> this.versions.put(version.number(), version)));
     }
 
+    public ConfigKeys layout() {
+        return layout;
+    }
+
     /** Returns the contents by their keys. Keys with leases belong to running applications, and are left out. */
     public SortedMap<String, Bytes> files() {
         return files;
+    }
+
+    /** Returns when a key was last written directly. The time of a deletion is unknown, so it counts as now. */
+    public long revisionOfDirectWrites() {
+        return unrecorded().stream()
+                .mapToLong(key -> keys.containsKey(key) ? entry(key).revision() : revision)
+                .max()
+                .orElse(0);
     }
 
     public NavigableMap<Long, ConfigVersion> versions() {
@@ -154,7 +194,7 @@ public final class ConfigState {
                 .filter(version -> version.revision() <= instance.revision())
                 .findFirst()
                 .map(version -> version.number()
-                        + (instance.newestKey().isEmpty()
+                        + (!instance.newestKey().startsWith(layout.prefix())
                                         || instance.newestHash()
                                                 .equals(version.hashes().get(instance.newestKey()))
                                 ? ""
@@ -171,9 +211,10 @@ public final class ConfigState {
     /**
      * Plans a version with these files. Direct writes are first recorded as a separate version.
      *
+     * @param applications how many applications share the commit
      * @throws IllegalStateException if the change is too large, or the {@link #completion} is not done
      */
-    public Plan plan(SortedMap<String, Bytes> target, Origin origin) {
+    public Plan plan(SortedMap<String, Bytes> target, Origin origin, int applications) {
         List<String> changed = ConfigVersion.differences(files, target);
         if (changed.size() > MAX_CHANGED_FILES) {
             throw new IllegalStateException("a version can change at most " + MAX_CHANGED_FILES
@@ -198,7 +239,7 @@ public final class ConfigState {
         List<RequestOp> writes = changed.stream()
                 .map(key -> write(key, Optional.ofNullable(target.get(key))))
                 .toList();
-        boolean isStaged = bytes(commit) + bytes(writes) > MAX_FILE_BYTES;
+        boolean isStaged = bytes(commit) + bytes(writes) > MAX_FILE_BYTES / applications;
         if (isStaged) {
             changed.forEach(
                     key -> stage(new ConfigMarker(key, Kind.NEXT, origin.token()), target, preparations, commit));
@@ -206,13 +247,9 @@ public final class ConfigState {
             commit.addAll(writes);
         }
         garbage(created, origin.token())
-                .limit(MAX_OPERATIONS - commit.size())
+                .limit(Math.max(0, MAX_OPERATIONS / applications - commit.size()))
                 .forEach(key -> commit.add(write(key, Optional.empty())));
-        TxnRequest guarded = transaction(commit).toBuilder()
-                .addCompare(writtenBefore(KeyRange.prefix(Bytes.fromUtf8(layout.prefix())), revision + 1))
-                .addCompare(writtenBefore(KeyRange.prefix(Bytes.fromUtf8(layout.versions())), revision + 1))
-                .build();
-        return new Plan(number, inBatches(preparations), guarded, isStaged);
+        return new Plan(this, inBatches(preparations), commit, isStaged);
     }
 
     private List<RequestOp> missingContents(Map<String, Bytes> target) {

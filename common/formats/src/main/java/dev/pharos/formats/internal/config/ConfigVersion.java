@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A snapshot of all files under a configuration prefix.
+ * A snapshot of all files of an application.
  *
  * @param revision the revision at which the version was published
  * @param hashes the hash of each file's content, by key
